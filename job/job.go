@@ -68,6 +68,8 @@ const (
 	LanePaused Detail = "lanePaused"
 	// LaneFull is the detail of a waiting job whose lane is at its limit of running jobs.
 	LaneFull Detail = "laneFull"
+	// SlotsKept is the detail of a waiting job whose lane leaves the free slots for the lane in Info.KeptFor.
+	SlotsKept Detail = "slotsKept"
 	// LaneResting is the detail of a waiting job whose lane runs few jobs, because they keep crashing or pausing
 	// workers that other lanes need.
 	LaneResting Detail = "laneResting"
@@ -107,6 +109,8 @@ type Info struct {
 	Detail Detail `json:"detail,omitempty"`
 	// ReplacedBy is the id of the job for which one with the detail Replaced was dropped.
 	ReplacedBy string `json:"replacedBy,omitempty"`
+	// KeptFor is the lane for which a job with the detail SlotsKept leaves the free slots.
+	KeptFor string `json:"keptFor,omitempty"`
 	// Canceling is set for a job that was canceled or has passed its deadline, and has not ended yet.
 	Canceling bool `json:"canceling,omitempty"`
 	// Attempt counts from 1. It is the current attempt of a running job, the last

@@ -218,7 +218,7 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 	case *Confirmed:
 		c.core.Confirmed(now, c.local(ctx), m.session, m.binding, m.sequence, m.id, m.result)
 	case *Rejected:
-		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Rejected, Reason: m.reason, Log: m.log, Unanswered: m.unanswered})
+		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Rejected, Reason: m.reason, Log: m.log, Unanswered: m.unanswered, Broken: m.broken})
 	case *Snoozed:
 		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Snoozed, Log: m.log, After: m.after})
 	case *Dead:

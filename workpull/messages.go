@@ -335,6 +335,7 @@ type Rejected struct {
 	outcome
 	reason, log string
 	unanswered  bool
+	broken      bool
 }
 
 // NewRejected rejects delivery. A reason longer than 1 KiB is cut. The error
@@ -354,6 +355,15 @@ func NewUnanswered(delivery *Delivery, reason string) (*Rejected, error) {
 	m, err := NewRejected(delivery, reason)
 	if err == nil {
 		m.unanswered = true
+	}
+	return m, err
+}
+
+// NewBroken is like NewUnanswered, for a job after which its process must be restarted. That is left to the caller.
+func NewBroken(delivery *Delivery, reason string) (*Rejected, error) {
+	m, err := NewUnanswered(delivery, reason)
+	if err == nil {
+		m.broken = true
 	}
 	return m, err
 }

@@ -75,6 +75,7 @@ type spec struct {
 	history       *ended.Memory // nil is none
 	recordLimits  RecordLimits
 	podOf         func(identity string) (pod, revision string) // may be nil
+	restart       func(identity string, within time.Duration)  // may be nil
 	finishWatch   func(FinishedJob)                            // may be nil
 	backlogWatch  func(Full)                                   // nil without a limit
 	gate          *admission.Gate                              // nil unless the program reserves places

@@ -63,7 +63,7 @@ func newProducerController(e *endpoint, self *actor.PID) (*producerController, e
 	if err != nil {
 		return nil, err
 	}
-	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, StoresWaits: true, Budget: e.spec.budget(), History: e.spec.history, Limited: e.spec.backlogWatch != nil, ReportsFinished: e.spec.endWatch != nil || e.spec.finishWatch != nil, OneCommit: e.spec.oneCommit}
+	machine.Local = core.Local{Origin: e.node.origin, Jitter: true, StoresWaits: true, Budget: e.spec.budget(), History: e.spec.history, Limited: e.spec.backlogWatch != nil, Restarts: e.spec.restart != nil, ReportsFinished: e.spec.endWatch != nil || e.spec.finishWatch != nil, OneCommit: e.spec.oneCommit}
 	machine.Gate, machine.PagesFailures, machine.Classify, machine.LanesChanged = e.spec.gate, e.spec.pagesFailures(), e.spec.classify, e.spec.lanesChanged
 	machine.QueueInMemory = e.spec.queueInMemory
 	c := &producerController{endpoint: e, node: e.node, mailbox: newMailbox(), actor: self, actorPeer: cfg.Actor, core: machine}
@@ -465,6 +465,8 @@ func (c *producerController) do(now time.Duration, e *core.Effect) {
 			watch(FinishedJob{e.Ended})
 		}
 		c.reportEnd(e.Job.ID)
+	case core.RestartWorker:
+		c.endpoint.spec.restart(e.Registration.Identity, time.Duration(e.Sequence))
 	case core.IllegalChange:
 		c.node.system.Logger().Errorf("%s: illegal change of state: %s; this is a bug in Workpull, please report it", c.endpoint.spec.name, e.Reason)
 	case core.Failed:

@@ -58,7 +58,7 @@ export class Connection {
     socket.on("data", (chunk) => this.#read(chunk)).on("end", ended).on("error", ended);
   }
 
-  answer({ status, body = "", contentType, retryAfter, resultError, uninterrupted }: Answer): void {
+  answer({ status, body = "", contentType, retryAfter, resultError, uninterrupted, broken }: Answer): void {
     const log = this.#log;
     this.#job = this.#log = undefined;
     if (!this.#socket.writable) return;
@@ -67,6 +67,7 @@ export class Connection {
     if (contentType) head += `Content-Type: ${contentType}\r\n`;
     if (retryAfter) head += `Retry-After: ${retryAfter}\r\n`;
     if (resultError) head += `Workpull-Result-Error: ${resultError}\r\n`;
+    if (broken) head += "Workpull-Broken: true\r\n";
     if (uninterrupted) head += "Workpull-Uninterrupted: true\r\n";
     head += this.#last ? "Connection: close\r\n\r\n" : "\r\n";
     for (const part of typeof body === "string" ? [head + body] : [head, body]) this.#socket.write(part);

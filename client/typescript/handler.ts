@@ -9,7 +9,7 @@ import { inSpan } from "./tracing";
 
 /**
  * Runs one job. The returned value is its result: a string is text, bytes and a Blob are kept, undefined and null are
- * no result, and the rest is JSON. An exception fails the attempt, except Snooze, Unavailable and Dead.
+ * no result, and the rest is JSON. An exception fails the attempt, except Snooze, Unavailable, Dead and Broken.
  */
 export type Handler = (job: RunningJob) => unknown;
 
@@ -71,6 +71,7 @@ export interface Answer {
   resultError?: string;
   /** No cancellation has affected the answer. */
   uninterrupted?: boolean;
+  broken?: boolean;
 }
 
 const maxReason = 4000; // characters; the agent keeps 1 KiB
@@ -175,7 +176,7 @@ function answerToError(job: ReceivedJob, error: unknown): Answer {
   try {
     const meant = meaningOf(error);
     if (meant?.status === 422) return textAnswer(422, shorten(mask(String(meant.error.message)), maxReason).trim() || "the handler declared the job dead");
-    if (meant) {
+    if (meant && meant.status !== 590) {
       const retryAfter = Math.ceil(Math.min(Math.max(meant.seconds, 1), maxSnooze));
       return meant.status === 503 ? { ...textAnswer(503, describe(meant.error.cause ?? meant.error)), retryAfter } : { status: 429, retryAfter };
     }
@@ -185,7 +186,7 @@ function answerToError(job: ReceivedJob, error: unknown): Answer {
       console.error("job %s failed in attempt %d:", quote(job.id), job.attempt, withoutSecrets(error));
       job.keepLog(error);
     }
-    return textAnswer(500, describe(error));
+    return { ...textAnswer(500, describe(meant?.error ?? error)), broken: meant !== undefined };
   } catch {
     return textAnswer(500, "the handler threw a value that cannot be shown");
   }

@@ -14,7 +14,7 @@ import type { Job, Result } from "./types";
 
 /** How one attempt has ended. */
 export interface Outcome {
-  state: "confirmed" | "failed" | "dead" | "snoozed" | "unavailable" | "canceled";
+  state: "confirmed" | "failed" | "dead" | "snoozed" | "unavailable" | "broken" | "canceled";
   /** As a client gets it. It is absent unless the job is confirmed and its result could be encoded. */
   result?: Result;
   /** Why the attempt has failed, or why the result could not be encoded. */
@@ -71,7 +71,7 @@ function outcomeOf({ answer, error }: Ending): Outcome {
   if (!answer.uninterrupted) return { state: "canceled", error };
   const bytes = typeof answer.body === "string" ? encode(answer.body) : (answer.body ?? new Uint8Array());
   const text = () => new TextDecoder().decode(bytes);
-  if (answer.status !== 200) return { state: states[answer.status], reason: text(), error, seconds: answer.retryAfter };
+  if (answer.status !== 200) return { state: answer.broken ? "broken" : states[answer.status], reason: text(), error, seconds: answer.retryAfter };
   if (answer.resultError) return { state: "confirmed", reason: answer.resultError };
   return { state: "confirmed", result: { body: bytes, contentType: (bytes.length > 0 && answer.contentType) || "", text, json: (): unknown => fromJson(text()) } };
 }

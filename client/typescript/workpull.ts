@@ -9,7 +9,7 @@ claimUnlessPlain().catch(() => {}); // Deno can deny a client its variables
 export import Client = client.Client;
 export { BatchError, IdTakenError, RefusedError, UnavailableError, WorkpullError } from "./errors";
 export { byKind, type Handler, type Hook, withBody } from "./handler";
-export { Dead, Snooze, Unavailable } from "./outcomes";
+export { Broken, Dead, Snooze, Unavailable } from "./outcomes";
 export { setProgress } from "./progress";
 export { currentJob, outsideJob } from "./run";
 export type { RunningJob } from "./running";

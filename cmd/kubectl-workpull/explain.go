@@ -219,8 +219,22 @@ func (f *explainFlags) explainBacklog(ctx context.Context, p *site.Producer, sta
 		subject, waiting, running = "The lane "+lane.Name, lane.Waiting, lane.Running
 	}
 	f.text("%s has %d waiting and %s.", subject, waiting, display.Counted(running, "running job"))
+	f.explainRivals(status, lane)
 	f.explainDraining(workersOf(status, lane))
 	f.explainPools(ctx, p, lane)
+}
+
+// explainRivals names the other lane that has the most of a lane's slots.
+func (f *explainFlags) explainRivals(status *producer.Status, lane *job.LaneStatus) {
+	var most job.LaneStatus
+	for _, other := range status.Lanes {
+		if lane != nil && other.Name != lane.Name && slices.Equal(other.Pools, lane.Pools) && other.Running > max(most.Running, lane.Running) {
+			most = other
+		}
+	}
+	if most.Running > 0 {
+		f.text("The lane %s holds %s of the same pools.", most.Name, display.Counted(most.Running, "slot"))
+	}
 }
 
 // workersOf returns the slots that serve a lane, or all for nil.

@@ -266,7 +266,7 @@ def send(job):
 		p := a.serve("python3 worker.py")
 		p.submitKind("a", "", "", nil)
 		require.Equal(t, 1, p.awaitJob("a", "delayed").Attempt)
-		p.awaitLog("| INFO job=a connecting\n")
+		p.awaitLog("| INFO job=a connecting job=a attempt=1\n")
 		p.awaitLog("503: OperationalError")
 	})
 }

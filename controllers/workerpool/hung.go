@@ -1,18 +1,29 @@
 package workerpool
 
 import (
+	"slices"
+	"strings"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/workpull/operator/controllers/elastic"
+	"github.com/workpull/operator/internal/podenv"
 )
 
-// mayBeHung returns the pods that hold a job. Only one pod of a list is asked why it is not ready, and
-// among all pods a slow starter would hide a hung one.
+// mayBeHung returns the unready pods that hold a job, or else those that were ready before. Only one pod of a list is asked
+// why it is not ready, and among all pods a slow starter would hide a hung or broken one.
 func (s *state) mayBeHung() (pods []*corev1.Pod) {
-	for _, w := range s.workers {
-		if w.class != ready && s.report.Pods[w.pod.UID] == elastic.Busy {
-			pods = append(pods, w.pod)
-		}
+	asked := podsThat(s.workers, func(w worker) bool { return w.class != ready && s.report.Pods[w.pod.UID] == elastic.Busy })
+	if !slices.ContainsFunc(asked, worker.present) {
+		asked = podsThat(s.workers, func(w worker) bool { return w.class == unready })
+	}
+	for _, w := range asked {
+		pods = append(pods, w.pod)
 	}
 	return pods
+}
+
+// asksForKill reports whether a pod that is not ready for a cause waits for the kill of its handler.
+func asksForKill(cause string) bool {
+	return strings.HasPrefix(cause, podenv.Hung) || strings.HasPrefix(cause, podenv.Broken)
 }

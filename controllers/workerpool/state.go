@@ -72,7 +72,7 @@ type state struct {
 
 	setup   podevents.Setup
 	unready readiness.Answer
-	hung    readiness.Answer              // of a pod that holds a job
+	hung    readiness.Answer              // of a pod that may wait for a kill
 	nodes   func(*corev1.Pod) nodes.State // nil if nodes are not watched
 
 	// newClaim is what a pod of the current template lacks on the nodes, or nil.

@@ -3,14 +3,12 @@ package workerpool
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/workpull/operator/controllers/elastic"
 	"github.com/workpull/operator/controllers/scaling"
-	"github.com/workpull/operator/internal/podenv"
 )
 
 // timedOut reports whether a retired pod is deleted although the producer has not confirmed that it has no job. That is
@@ -36,7 +34,7 @@ func (s *state) unconfirmedSurplus(workers []worker, desired int, extra map[type
 func (s *state) needsNoDrain(w worker) bool {
 	uid := w.pod.UID
 	return s.order.Delete[uid] && s.producerAnswers() || s.cannotHoldJob(w) || s.jobless.at(uid, s.now) ||
-		w.class == overdue && s.hasNoJob(w) || strings.HasPrefix(s.hung.Of(w.pod), podenv.Hung)
+		w.class == overdue && s.hasNoJob(w) || asksForKill(s.hung.Of(w.pod))
 }
 
 // idleFirst orders workers by what the producer said last: those without a job, those that may have one,

@@ -2,7 +2,6 @@ package workerpool
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -12,7 +11,6 @@ import (
 	"github.com/workpull/operator/controllers/room"
 	"github.com/workpull/operator/controllers/scaling"
 	"github.com/workpull/operator/internal/canary"
-	"github.com/workpull/operator/internal/podenv"
 )
 
 // Each pod stays, is retired, or is deleted. rollOut and the scaler retire pods, and the rules of this file delete them.
@@ -101,11 +99,11 @@ func when(holds bool, why reason) reason {
 // not asked. It drains as any deleted worker does.
 func (j *judging) isForeign(w worker) reason { return when(w.foreign, becauseForeign) }
 
-// isHung deletes a pod whose worker waits for the kill of a hung handler. The pod holds only hung jobs, and its preStop hook
+// isHung deletes a pod whose worker waits for the kill of a hung or broken handler. The pod holds only hung jobs, and its preStop hook
 // is the kill. No backoff applies, because the jobs' attempts bound the deletions.
 func (j *judging) isHung(w worker) reason {
 	cause := j.hung.Of(w.pod)
-	return when(w.present() && strings.HasPrefix(cause, podenv.Hung), reason{cause, metrics.Failed})
+	return when(w.present() && asksForKill(cause), reason{cause, metrics.Failed})
 }
 
 // hangsInJobs deletes a retired pod of a template whose jobs do not end, because it would keep them forever. If the template

@@ -26,6 +26,7 @@ var whyWaiting = map[job.Detail]string{
 	job.LaneResting:   "because the jobs of its lane keep crashing or pausing workers",
 	job.LanePaused:    "because its lane is paused",
 	job.LaneFull:      "because its lane is at its limit",
+	job.SlotsKept:     "because the free slots are kept for another lane",
 	job.NoPool:        "because no pool serves its lane",
 	job.KeyRunning:    "after another job with its unique key",
 	job.AwaitsTag:     "after the unfinished jobs of the tag that it waits for",

@@ -263,6 +263,9 @@ const Draining = "draining"
 // The operator then deletes the pod, whose preStop hook kills the handler.
 const Hung = "the handler is hung"
 
+// Broken is like Hung, for a handler that has no job and must be restarted.
+const Broken = "the handler needs a restart"
+
 // KillSocket is the name of a Unix socket in the directory of HungFile. The agent listens on it while it waits for
 // that kill. A client connects, kills the handler and closes the connection. If it fails, it writes the cause first.
 const KillSocket = "kill.sock"

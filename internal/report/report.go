@@ -70,6 +70,7 @@ type Producer struct {
 	// Alone counts the waiting jobs that must run alone in a process.
 	Alone int
 	// AvoidedSlots counts the idle workers of pods that look broken, while a job's last attempt waits for another pod.
+	// It also counts those that waiting jobs must leave for another lane.
 	AvoidedSlots int
 	// JobMemory is the part of their share of the memory limit that unfinished and dead jobs use. From 1 on, new jobs have no room.
 	JobMemory float64

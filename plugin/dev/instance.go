@@ -56,7 +56,7 @@ func (i *instance) step(now time.Time) {
 		return
 	}
 	if i.run.killHung() {
-		i.machine.say("Killed the handler of %s: it did not stop a job that was canceled or timed out.", i.pod.Name)
+		i.machine.say("Killed the handler of %s: it needs a restart, or did not stop a job that was canceled or timed out.", i.pod.Name)
 	}
 	i.stepLoop(now)
 	switch exit, ended := i.run.step(); {

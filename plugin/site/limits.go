@@ -55,6 +55,8 @@ func Limit(s *producer.Status, j *job.Info) string {
 		return strings.TrimSpace(PausedBy(lane) + " kubectl workpull resume --lane ends the pause.")
 	case j.Detail == job.LaneResting:
 		return "The lane runs one job at a time, with pauses, until one succeeds. To postpone only a job, a handler should snooze it."
+	case j.Detail == job.SlotsKept:
+		return fmt.Sprintf("The lane %s holds them, because it has lately had jobs. They are at most a tenth of all slots.", j.KeptFor)
 	case s == nil:
 	case j.Detail == job.NoRoom, j.Detail == job.QueueStalled:
 		return strings.Join(display.LacksRoom(&s.Room), " ")

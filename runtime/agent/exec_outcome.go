@@ -10,8 +10,8 @@ import (
 	"github.com/workpull/operator/runtime/worker"
 )
 
-// Exit codes with which a command chooses its outcome. They are EX_DATAERR and EX_TEMPFAIL of sysexits.h.
-const exitDead, exitSnoozed = 65, 75
+// Exit codes with which a command chooses its outcome. They are EX_DATAERR, EX_OSERR and EX_TEMPFAIL of sysexits.h.
+const exitDead, exitBroken, exitSnoozed = 65, 71, 75
 
 // exitKilled is the exit code with which a shell reports SIGKILL.
 const exitKilled = 128 + int(syscall.SIGKILL)
@@ -37,6 +37,8 @@ func outcomeOfExit(status syscall.WaitStatus, stderr string, wroteStdout bool) e
 	switch status.ExitStatus() {
 	case exitDead:
 		return worker.Dead(errors.New(reason))
+	case exitBroken:
+		return worker.Broken(errors.New(reason))
 	case exitSnoozed:
 		return fmt.Errorf("%s; %w", reason, worker.SnoozeForMaxBackoff())
 	}

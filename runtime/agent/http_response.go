@@ -30,6 +30,8 @@ func (p *poster) outcomeOf(ctx context.Context, job *worker.Job, response *http.
 		return fmt.Errorf("%s; %w", quoteIfCut(refused.reason(""), "Retry-After", value, after), outcome(after))
 	}
 	switch listed := slices.Contains(p.settings.UnavailableOn, code); {
+	case strings.EqualFold(response.Header.Get("Workpull-Broken"), "true"):
+		return worker.Broken(errors.New(refused.reason("")))
 	case valid && (listed || code == http.StatusServiceUnavailable):
 		return postpone(worker.Unavailable)
 	case listed:

@@ -22,9 +22,9 @@ func (f hungFile) check() error {
 	return fmt.Errorf("%s; the pod takes no jobs, and waits to be replaced", cause)
 }
 
-// record writes the file if exit says that the handler is hung. It returns exit.
+// record writes the file if exit says that the handler is hung, or is broken and was not killed. It returns exit.
 func (f hungFile) record(exit error) error {
-	if f == "" || !errors.Is(exit, worker.ErrHung) {
+	if f == "" || !errors.Is(exit, worker.ErrHung) && !errors.Is(exit, worker.ErrNotKilled) {
 		return exit
 	}
 	if err := os.WriteFile(string(f), []byte(exit.Error()), 0o600); err != nil {

@@ -11,7 +11,7 @@ import (
 	"sync"
 )
 
-// killRequests asks for the kill of a hung handler, on podenv.KillSocket. The agent may not signal the
+// killRequests asks for the kill of a hung or broken handler, on podenv.KillSocket. The agent may not signal the
 // processes of another user. The preStop hook may, because it runs in their container.
 type killRequests struct {
 	socket string
@@ -21,21 +21,21 @@ type killRequests struct {
 	listening sync.Mutex
 }
 
-// request is the function of worker.WithKill.
+// request is the function of worker.WithKill. It returns once the handler is killed, or ctx has ended.
 func (k *killRequests) request(ctx context.Context) {
 	k.listening.Lock()
-	defer k.listening.Unlock()
+	context.AfterFunc(ctx, k.listening.Unlock) // the request is open until the job has ended
 	if ctx.Err() != nil {
 		return
 	}
 	switch err := k.awaitKill(ctx); {
 	case ctx.Err() != nil:
 	case err != nil:
-		k.logger.Warn("failed to kill the hung handler", "error", err)
+		k.logger.Warn("failed to kill the handler", "error", err)
+		<-ctx.Done()
 	case k.done != nil:
 		k.done()
 	}
-	<-ctx.Done() // the request is open until the job has ended
 }
 
 // awaitKill returns nil when a client has killed the handler.

@@ -133,7 +133,7 @@ func (api pullAPI) readAnswer(r *http.Request, token, verb string) (p *problem, 
 	var parameters []string
 	switch verb {
 	case "reject":
-		parameters = []string{"after", "dead"}
+		parameters = []string{"after", "dead", "broken"}
 	case "heartbeat":
 		parameters = []string{"extend"}
 	case "progress", "log":
@@ -176,14 +176,21 @@ func brokenBody(err error) *problem {
 
 func rejection(query url.Values, reason error) (p *problem, outcome error) {
 	dead, err := strconv.ParseBool(query.Get("dead"))
+	broken, brokenErr := strconv.ParseBool(query.Get("broken"))
 	after, isDuration := parseDuration(query.Get("after"))
 	switch {
+	case query.Has("broken") && brokenErr != nil:
+		return &problem{http.StatusBadRequest, fmt.Sprintf("broken is %.40q", query.Get("broken")), "true or false"}, nil
+	case broken && (dead || isDuration):
+		return &problem{http.StatusBadRequest, "the request has broken=true, and also after or dead=true", "one of them"}, nil
 	case query.Has("dead") && err != nil:
 		return &problem{http.StatusBadRequest, fmt.Sprintf("dead is %.40q", query.Get("dead")), "true or false"}, nil
 	case query.Has("after") && !isDuration:
 		return &problem{http.StatusBadRequest, fmt.Sprintf("after is %.40q", query.Get("after")), "a duration such as 90s or 5m"}, nil
 	case dead && isDuration:
 		return &problem{http.StatusBadRequest, "the request has both after and dead=true", "one of them"}, nil
+	case broken:
+		return nil, worker.Broken(reason)
 	case dead:
 		return nil, worker.Dead(reason)
 	case isDuration:

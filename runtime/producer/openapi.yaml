@@ -893,7 +893,7 @@ components:
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, noRoom, lanePaused, laneFull, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired, canceled, discarded, erased]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, noRoom, lanePaused, laneFull, slotsKept, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired, canceled, discarded, erased]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -904,6 +904,7 @@ components:
       properties:
         detail: {$ref: "#/components/schemas/Detail"}
         replacedBy: {type: string, description: The id of the job for which one with the detail `replaced` was dropped.}
+        keptFor: {type: string, description: The lane for which a job with the detail `slotsKept` leaves the free slots.}
         canceling: {type: boolean, description: "The job was canceled or has passed its deadline, and has not ended yet."}
         attempt: {type: integer, description: "The running or next attempt, from 1. For a dead job, the last attempt. For a finished job, one more than its failed attempts."}
         interruptions: {type: integer, description: Runs that were cut short without using an attempt.}

@@ -41,6 +41,7 @@ func (p *process) endpointOptions(queue durable) []workpull.ProducerOption {
 		workpull.WithReliableLanes(p.lanes.now, p.workerPods.PoolOf, jobs.Classify),
 		workpull.WithReliableLaneWatch(p.jobs.SetLanes),
 		workpull.WithReliableWorkerPods(p.workerPods.PodOf),
+		workpull.WithReliableRestarts(p.workerPods.Restart),
 		workpull.WithReliablePeriodic(p.periodic.now.all...),
 		workpull.WithReliablePackedDispatch(), // surplus pods then hold no jobs
 	}

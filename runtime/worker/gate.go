@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/workpull/operator/runtime/internal/attempt"
 	"github.com/workpull/operator/workpull"
 )
 
@@ -39,7 +40,7 @@ type gate struct {
 
 	mu     sync.Mutex // orders spawns, pauses and resumes
 	until  time.Time  // the end of the longest pause that a handler asked for
-	holds  int        // hung handlers; the gate stays closed for them
+	holds  int        // hung or broken handlers; the gate stays closed for them
 	paused bool       // the endpoints are paused
 }
 
@@ -59,12 +60,15 @@ func (g *gate) notReady() error {
 	return nil
 }
 
-// guard returns a handler that closes the gate when handler returns Unavailable. The endpoints
+// guard returns a handler that closes the gate when handler returns Unavailable or Broken. The endpoints
 // are paused before the outcome is reported, because the slot would start its next job otherwise.
 func (g *gate) guard(handler Handler) Handler {
 	return func(ctx context.Context, job *Job) error {
 		err := handler(ctx, job)
-		if chosen, ok := errors.AsType[*outcomeError](err); ok && chosen.pause {
+		chosen, ok := errors.AsType[*outcomeError](err)
+		if ok && chosen.outcome == attempt.Broken {
+			g.process.noteBroken(job.ID, err)
+		} else if ok && chosen.pause {
 			g.refusals.Add(1)
 			g.close(ctx, err, chosen.after)
 		} else if g.refusals.Load() > 0 {

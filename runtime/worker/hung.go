@@ -19,7 +19,7 @@ const killPatience = 2 * time.Minute
 // WithKill is for a handler whose jobs run in another process. The worker calls kill for each hung job, once the
 // other jobs have ended. It then keeps the job until the handler returns, so that no retry runs beside it, and its
 // readiness asks the operator to delete the pod. After two minutes it gives up with [ErrHung].
-// The context of kill ends with that wait.
+// The context of kill ends with that wait. The worker also calls kill before it ends with [ErrBroken], and waits until it returns.
 func WithKill(kill func(context.Context)) Option {
 	return func(o *options) { o.kill = kill }
 }
@@ -78,17 +78,20 @@ func (p *process) awaitStop(id, what string, r *task) {
 	r.finish(hung) // the attempt ends, and the drain does not wait for it
 }
 
-// needsKill returns an error that names a job whose handler is to be killed, or nil.
+// needsKill returns an error that says why the handler is to be killed, or nil.
 func (p *process) needsKill() error {
-	for _, hung := range p.awaitingKill.Range {
-		return fmt.Errorf("%s: %v", podenv.Hung, hung)
+	for _, cause := range p.awaitingKill.Range {
+		if err, _ := cause.(error); errors.Is(err, ErrBroken) {
+			return err
+		}
+		return fmt.Errorf("%s: %v", podenv.Hung, cause)
 	}
 	return nil
 }
 
-// hungError returns the cause with which awaitStop has ended ctx, or nil.
-func hungError(ctx context.Context) error {
-	if cause := context.Cause(ctx); errors.Is(cause, ErrHung) {
+// restartError returns the cause with which awaitStop or restart has ended ctx, or nil.
+func restartError(ctx context.Context) error {
+	if cause := context.Cause(ctx); errors.Is(cause, ErrHung) || errors.Is(cause, ErrBroken) {
 		return cause
 	}
 	return nil

@@ -40,7 +40,7 @@ type Job struct {
 func (j *Job) Due() time.Time { return job.DueTime(j.ID) }
 
 // Handler runs one job. It returns nil when the job is done, and an error when
-// the attempt failed. [Snooze], [Dead] and [Unavailable] return errors with other
+// the attempt failed. [Snooze], [Dead], [Unavailable] and [Broken] return errors with other
 // effects. It is called concurrently if the pool's concurrency is above 1.
 // [SetResult] gives the job a result.
 //

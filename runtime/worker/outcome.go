@@ -101,6 +101,16 @@ func Unanswered(err error) error {
 	return &outcomeError{error: err, outcome: attempt.Unanswered}
 }
 
+// Broken returns an error with which a handler reports that its process can run no further job, as after an error
+// of CUDA. The worker takes no more jobs, and ends with [ErrBroken] once the others have ended. The job is treated
+// as in [Unanswered], because a neighbour may be the cause. The error may be wrapped.
+func Broken(err error) error {
+	if err == nil {
+		err = errors.New("the handler declared its process broken")
+	}
+	return &outcomeError{error: err, outcome: attempt.Broken}
+}
+
 // stopped is the answer for a canceled job that was not completed. It is a snooze, which costs no
 // attempt if the producer has restarted before it stored the cancellation.
 func stopped(job *workpull.Delivery, _ string) (*workpull.Snoozed, error) {
@@ -121,6 +131,9 @@ func withLog[M interface{ WithLog(string) M }](e *endpoint, failure func(*workpu
 func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 	job, log := r.job.Delivery, r.log.Close()
 	outcome := attempt.OutcomeOf(r.err, attempt.Stops{Canceled: r.canceled, Deadline: r.deadline, Interrupted: e.handlers.Err() != nil})
+	if outcome.Name == attempt.Failed && e.broken.Load() { // it has probably failed because of a neighbour
+		outcome.Name = attempt.Broken
+	}
 	switch outcome.Name {
 	case attempt.Confirmed:
 		reply, err := e.confirm(job, r.result)
@@ -142,6 +155,10 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 	case attempt.Unanswered:
 		e.logger.Warn("job got no answer", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		reply, err := withLog(e, workpull.NewUnanswered, r, log)
+		return failed, reply, err
+	case attempt.Broken:
+		e.logger.Warn("job failed in a broken process", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
+		reply, err := withLog(e, workpull.NewBroken, r, log)
 		return failed, reply, err
 	case attempt.Dead:
 		e.logger.Warn("job failed permanently", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)

@@ -98,6 +98,7 @@ func Main(handler Handler) {
 //
 // If a setting is invalid, the error is a [*github.com/workpull/operator/runtime/node.SettingError].
 // If the handler of a canceled job does not return, Run finishes the other jobs and returns [ErrHung].
+// If the process must be restarted for another reason, the error wraps [ErrBroken].
 func Run(ctx context.Context, handler Handler, opts ...Option) error {
 	o := options{clock: clock.RealClock{}}
 	for _, option := range opts {
@@ -147,10 +148,11 @@ type process struct {
 	leave    context.CancelCauseFunc // begins the drain
 	draining chan struct{}           // closed when the drain begins
 
+	broken     atomic.Bool // a handler has returned Broken
 	noProducer atomic.Bool // the operator has said that no producer will come
 
 	kill         func(context.Context) // may be nil
-	awaitingKill sync.Map              // the error of each hung *task for which kill was called
+	awaitingKill sync.Map              // the cause of each call of kill that is under way
 
 	cutWarned, largeWarned, encodingWarned, progressWarned lastWarning
 	unkeptWarned                                           sync.Once
@@ -209,6 +211,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 			p.logger.Info("pod is being deleted; shutting down")
 			leave(nil)
 		},
+		Restart: func(within time.Duration) { go p.restartIfFailing(within) },
 	})
 	held.Go(func() { p.link.Run(linking) })
 
@@ -229,7 +232,7 @@ func run(ctx context.Context, s *Settings, handler Handler, o *options) error {
 		<-ctx.Done()
 	}
 	p.drain(interrupt)
-	return cmp.Or(err, hungError(ctx))
+	return cmp.Or(err, restartError(ctx))
 }
 
 // processID is the pod's UID and a nonce of this start: a container that

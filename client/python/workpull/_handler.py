@@ -28,6 +28,12 @@ _MAX_CAUSES = 4
 _MAX_SNOOZE = 10**9  # seconds; the agent warns of more than a day
 
 DEAD, SNOOZED, UNAVAILABLE = 422, 429, 503
+BROKEN = 590  # is sent as 500 with a header
+
+# After these errors, every further call of CUDA in the process fails.
+_STICKY = re.compile(r"(?is)cuda.{0,200}?(device-side assert|illegal (memory access|instruction)|misaligned address|unspecified launch failure|"
+                     r"uncorrectable (ECC|NVLink)|invalid program counter|hardware stack error)|"
+                     r"cuda_?error_?(assert|illegal_?(address|instruction)|misaligned_?address|launch_?fail|ecc_?uncorrectable)")
 
 
 def due_time(id: str) -> datetime | None:
@@ -65,6 +71,12 @@ class Unavailable(Snooze):
 
     def __init__(self, seconds: float | timedelta = 5) -> None:
         super().__init__(seconds)
+
+
+class Broken(Exception):
+    """Raise it if this process can run no further job. The worker restarts once its other jobs have ended, and the job is retried."""
+
+    _workpull_status = BROKEN
 
 
 class Canceled(BaseException):
@@ -290,7 +302,20 @@ def report_lost_result(job: RunningJob, error: Exception) -> str:
 
 def _status(error: BaseException) -> int:
     """Unlike isinstance, this also knows the exceptions of another copy of the package."""
-    return getattr(type(error), "_workpull_status", 500)
+    return getattr(type(error), "_workpull_status", 0) or (BROKEN if _breaks_cuda(error) else 500)
+
+
+def _breaks_cuda(error: BaseException | None) -> bool:
+    """A job's own text can be in any message. So this needs a loaded library for GPUs, and an error of the type that those raise."""
+    if not any(name in sys.modules for name in ("torch", "cupy", "jax", "tensorflow", "onnxruntime", "numba", "pycuda", "tensorrt")):
+        return False
+    for _ in range(_MAX_CAUSES):
+        if error is None:
+            break
+        if not isinstance(error, (ValueError, LookupError, OSError)) and _STICKY.search(_text(error)):
+            return True
+        error = error.__cause__ or error.__context__
+    return False
 
 
 def _seconds(snooze: Any) -> int:
@@ -300,11 +325,11 @@ def _seconds(snooze: Any) -> int:
 def meaning(error: BaseException) -> tuple[int, BaseException]:
     """Return the status that an exception asks for, and the member that decides if it is a group.
 
-    One Dead makes a job dead. A job is snoozed only if no member has failed.
+    One Broken restarts the worker, or else one Dead makes the job dead. A job is snoozed only if no member has failed.
     """
     if not (group := [meaning(each) for each in members(error)]):
         return _status(error), error
-    if decided := next((each for each in group if each[0] == DEAD or len(group) == 1), None):
+    if decided := max((each for each in group if each[0] in (BROKEN, DEAD) or len(group) == 1), key=lambda each: each[0], default=None):
         return decided
     if all(status in (SNOOZED, UNAVAILABLE) for status, _ in group):
         return max(group, key=lambda each: (each[0], _seconds(each[1])))

@@ -9,7 +9,7 @@ from http import HTTPStatus
 from typing import Protocol, cast
 
 from ._connection import limit_reads
-from ._handler import Answer, RunningJob
+from ._handler import BROKEN, Answer, RunningJob
 from ._handler_log import LogBuffer
 from ._handler_progress import ProgressBuffer
 
@@ -18,6 +18,7 @@ _PREFIX = "workpull-header-"
 _OFFER = "Keep-Alive: workpull\r\n"  # an idle connection stays open until the server ends, and a close stops a job
 _INFORMATION = b"HTTP/1.1 102 Processing\r\n%s: %s\r\n\r\n"
 _STATUS_LINES = {status.value: f"HTTP/1.1 {status.value} {status.phrase}\r\n" for status in HTTPStatus}
+_STATUS_LINES[BROKEN] = f"{_STATUS_LINES[500]}Workpull-Broken: true\r\n"
 
 
 class Owner(Protocol):

@@ -31,7 +31,7 @@ def serve(handler: Callable[..., object], *, around: Hook | None = None) -> None
     """Call a plain or async function with each job, and return after SIGTERM. Jobs arrive only from this call on.
 
     The returned value is the job's result: str is text, bytes are kept, None is no result, and the rest is JSON.
-    An exception fails the attempt, except Snooze, Unavailable and Dead. A second parameter gets the body, as with by_kind.
+    An exception fails the attempt, except Snooze, Unavailable, Dead and Broken. A second parameter gets the body, as with by_kind.
 
     around takes a job and returns a context manager. That surrounds the function, the encoding of its result and the log of its error.
     """

@@ -119,6 +119,7 @@ class JobInfo(_Named, total=False):
     lane: str  # absent for the lane default
     uniqueKey: str
     replacedBy: str  # the id of the job that has replaced this one
+    keptFor: str  # the lane for which it leaves the free slots
     tag: str
     set: int  # numbers the set of that tag to which the job belongs
     after: str

@@ -30,11 +30,11 @@ from ._worker_job import reader
 
 __all__ = ["FakeAsyncClient", "FakeClient", "Outcome", "cancel", "run", "run_async"]
 
-_State = Literal["confirmed", "failed", "dead", "snoozed", "unavailable", "canceled"]
+_State = Literal["confirmed", "failed", "dead", "snoozed", "unavailable", "broken", "canceled"]
 _FINISHED = ("confirmed", "dropped")
-_JOB_STATES = {"confirmed": "confirmed", "failed": "dead", "dead": "dead", "canceled": "dropped"}
+_JOB_STATES = {"confirmed": "confirmed", "failed": "dead", "broken": "dead", "dead": "dead", "canceled": "dropped"}
 _COMPARED = ("group", "uniqueKey", "tag", "after")  # a known id must repeat these options
-_STATES: dict[int, _State] = {200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable"}
+_STATES: dict[int, _State] = {200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable", 590: "broken"}
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

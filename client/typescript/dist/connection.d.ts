@@ -17,7 +17,7 @@ export interface Socket {
 export declare class Connection {
     #private;
     constructor(socket: Socket, received: (job: ReceivedJob) => void, canceled: () => void);
-    answer({ status, body, contentType, retryAfter, resultError, uninterrupted }: Answer): void;
+    answer({ status, body, contentType, retryAfter, resultError, uninterrupted, broken }: Answer): void;
     closeWhenIdle(): void;
 }
 export {};

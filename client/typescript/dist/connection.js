@@ -38,7 +38,7 @@ class Connection {
         };
         socket.on("data", (chunk) => this.#read(chunk)).on("end", ended).on("error", ended);
     }
-    answer({ status, body = "", contentType, retryAfter, resultError, uninterrupted }) {
+    answer({ status, body = "", contentType, retryAfter, resultError, uninterrupted, broken }) {
         const log = this.#log;
         this.#job = this.#log = undefined;
         if (!this.#socket.writable)
@@ -51,6 +51,8 @@ class Connection {
             head += `Retry-After: ${retryAfter}\r\n`;
         if (resultError)
             head += `Workpull-Result-Error: ${resultError}\r\n`;
+        if (broken)
+            head += "Workpull-Broken: true\r\n";
         if (uninterrupted)
             head += "Workpull-Uninterrupted: true\r\n";
         head += this.#last ? "Connection: close\r\n\r\n" : "\r\n";

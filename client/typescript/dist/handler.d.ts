@@ -2,7 +2,7 @@ import { type ReceivedJob } from "./received";
 import type { RunningJob } from "./running";
 /**
  * Runs one job. The returned value is its result: a string is text, bytes and a Blob are kept, undefined and null are
- * no result, and the rest is JSON. An exception fails the attempt, except Snooze, Unavailable and Dead.
+ * no result, and the rest is JSON. An exception fails the attempt, except Snooze, Unavailable, Dead and Broken.
  */
 export type Handler = (job: RunningJob) => unknown;
 /**
@@ -27,6 +27,7 @@ export interface Answer {
     resultError?: string;
     /** No cancellation has affected the answer. */
     uninterrupted?: boolean;
+    broken?: boolean;
 }
 export declare const textAnswer: (status: number, body: string) => Answer;
 /** The end of a call: its answer, and the exception that has decided that. */

@@ -156,7 +156,7 @@ function answerToError(job, error) {
         const meant = (0, outcomes_1.meaningOf)(error);
         if (meant?.status === 422)
             return (0, exports.textAnswer)(422, shorten((0, mask_1.mask)(String(meant.error.message)), maxReason).trim() || "the handler declared the job dead");
-        if (meant) {
+        if (meant && meant.status !== 590) {
             const retryAfter = Math.ceil(Math.min(Math.max(meant.seconds, 1), maxSnooze));
             return meant.status === 503 ? { ...(0, exports.textAnswer)(503, describe(meant.error.cause ?? meant.error)), retryAfter } : { status: 429, retryAfter };
         }
@@ -167,7 +167,7 @@ function answerToError(job, error) {
             console.error("job %s failed in attempt %d:", (0, exports.quote)(job.id), job.attempt, (0, mask_1.withoutSecrets)(error));
             job.keepLog(error);
         }
-        return (0, exports.textAnswer)(500, describe(error));
+        return { ...(0, exports.textAnswer)(500, describe(meant?.error ?? error)), broken: meant !== undefined };
     }
     catch {
         return (0, exports.textAnswer)(500, "the handler threw a value that cannot be shown");

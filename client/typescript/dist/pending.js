@@ -16,6 +16,7 @@ const whyWaiting = new Map([
     ["noRoom", "because the results of its tag have no more room"],
     ["laneResting", "because the jobs of its lane keep crashing or pausing workers"],
     ["lanePaused", "because its lane is paused"],
+    ["slotsKept", "because the free slots are kept for another lane"],
     ["laneFull", "because its lane is at its limit"],
     ["noPool", "because no pool serves its lane"],
     ["keyRunning", "after another job with its unique key"],

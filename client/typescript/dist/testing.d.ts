@@ -4,7 +4,7 @@ import type { RunningJob } from "./running";
 import type { Job, Result } from "./types";
 /** How one attempt has ended. */
 export interface Outcome {
-    state: "confirmed" | "failed" | "dead" | "snoozed" | "unavailable" | "canceled";
+    state: "confirmed" | "failed" | "dead" | "snoozed" | "unavailable" | "broken" | "canceled";
     /** As a client gets it. It is absent unless the job is confirmed and its result could be encoded. */
     result?: Result;
     /** Why the attempt has failed, or why the result could not be encoded. */

@@ -45,7 +45,7 @@ function outcomeOf({ answer, error }) {
     const bytes = typeof answer.body === "string" ? (0, bytes_1.encode)(answer.body) : (answer.body ?? new Uint8Array());
     const text = () => new TextDecoder().decode(bytes);
     if (answer.status !== 200)
-        return { state: states[answer.status], reason: text(), error, seconds: answer.retryAfter };
+        return { state: answer.broken ? "broken" : states[answer.status], reason: text(), error, seconds: answer.retryAfter };
     if (answer.resultError)
         return { state: "confirmed", reason: answer.resultError };
     return { state: "confirmed", result: { body: bytes, contentType: (bytes.length > 0 && answer.contentType) || "", text, json: () => (0, json_1.fromJson)(text()) } };

@@ -103,6 +103,8 @@ export interface JobInfo extends Pick<Job, "timeout" | "maxAttempts" | "priority
     lane?: string;
     /** The id of the job that has replaced this one. */
     replacedBy?: string;
+    /** The lane for which it leaves the free slots. */
+    keptFor?: string;
     /** Numbers the set of its tag to which the job belongs. */
     set?: number;
     canceling?: boolean;

@@ -34,7 +34,7 @@ var __importStar = (this && this.__importStar) || (function () {
     };
 })();
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.Unavailable = exports.Snooze = exports.Dead = exports.withBody = exports.byKind = exports.WorkpullError = exports.UnavailableError = exports.RefusedError = exports.IdTakenError = exports.BatchError = exports.Client = void 0;
+exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.Unavailable = exports.Snooze = exports.Dead = exports.Broken = exports.withBody = exports.byKind = exports.WorkpullError = exports.UnavailableError = exports.RefusedError = exports.IdTakenError = exports.BatchError = exports.Client = void 0;
 const claim_1 = require("./claim");
 const client = __importStar(require("./client"));
 (0, claim_1.claimUnlessPlain)().catch(() => { }); // Deno can deny a client its variables
@@ -50,6 +50,7 @@ var handler_1 = require("./handler");
 Object.defineProperty(exports, "byKind", { enumerable: true, get: function () { return handler_1.byKind; } });
 Object.defineProperty(exports, "withBody", { enumerable: true, get: function () { return handler_1.withBody; } });
 var outcomes_1 = require("./outcomes");
+Object.defineProperty(exports, "Broken", { enumerable: true, get: function () { return outcomes_1.Broken; } });
 Object.defineProperty(exports, "Dead", { enumerable: true, get: function () { return outcomes_1.Dead; } });
 Object.defineProperty(exports, "Snooze", { enumerable: true, get: function () { return outcomes_1.Snooze; } });
 Object.defineProperty(exports, "Unavailable", { enumerable: true, get: function () { return outcomes_1.Unavailable; } });

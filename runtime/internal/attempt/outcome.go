@@ -13,6 +13,7 @@ const (
 	Snoozed     = "snoozed"
 	Unavailable = "unavailable"
 	Unanswered  = "unanswered"
+	Broken      = "broken"
 	Canceled    = "canceled"
 	TimedOut    = "timed out"
 	Interrupted = "interrupted"

@@ -19,8 +19,9 @@ import (
 // producer. Its end is the report that the process ended, at once where the
 // kernel says so, and after five silent seconds where the node is gone. The
 // report starts a probe and decides nothing by itself, so a link that breaks for
-// another reason costs nothing. All that passes over it is a greeting, and the
-// answer to the question whether the worker's pod is being deleted (Pods.Deleted).
+// another reason costs nothing. All that passes over it is a greeting, the
+// answer to the question whether the worker's pod is being deleted (Pods.Deleted),
+// and the request to restart.
 
 // keepAlive finds a dead peer after 2 s + 3 × 1 s.
 var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 2 * time.Second, Interval: time.Second, Count: 3}
@@ -62,10 +63,12 @@ func (h Hello) PodUID() string {
 	return uid
 }
 
-// deletion is the answer to Hello.AskDeleted.
-type deletion struct {
-	// Deleted is absent in a line that says something else.
-	Deleted *bool `json:"deleted"`
+// notice is a line that the producer sends after the greeting. It has one of the fields.
+type notice struct {
+	// Deleted is the answer to Hello.AskDeleted.
+	Deleted *bool `json:"deleted,omitempty"`
+	// RestartWithin is the argument of Link.Restart.
+	RestartWithin time.Duration `json:"restartWithin,omitempty"`
 }
 
 // refusal is the producer's answer to a worker of another actor system, a line of
@@ -92,6 +95,8 @@ type Link struct {
 	// Deleted is called, once at most, when the producer says that the worker's
 	// pod is being deleted. Nil: the producer is not asked.
 	Deleted func()
+	// Restart is called when the producer asks for a restart, with the time that running jobs may need. It may be nil.
+	Restart func(within time.Duration)
 	// TLS is that of the worker's Node.
 	TLS *TLS
 
@@ -171,13 +176,15 @@ func (l *Link) attend(answers *bufio.Reader) error {
 		case err != nil && !errors.Is(err, bufio.ErrBufferFull):
 			return err
 		}
-		var d deletion
-		if json.Unmarshal(line, &d) != nil || d.Deleted == nil || l.Deleted == nil || l.answered {
-			continue // a later producer may say more
-		}
-		l.answered = true
-		if *d.Deleted {
-			l.Deleted()
+		var n notice
+		switch {
+		case json.Unmarshal(line, &n) != nil: // a later producer may say more
+		case n.RestartWithin > 0 && l.Restart != nil:
+			l.Restart(n.RestartWithin)
+		case n.Deleted != nil && l.Deleted != nil && !l.answered:
+			if l.answered = true; *n.Deleted {
+				l.Deleted()
+			}
 		}
 	}
 }

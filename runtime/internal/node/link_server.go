@@ -29,8 +29,9 @@ type LinkServer struct {
 	mu       sync.Mutex
 	closed   bool
 	open     map[net.Conn]Hello
-	origins  origins         // of the open links
-	pods     podsOfProcesses // the same
+	streams  map[net.Conn]net.Conn // of the greeted ones, with their TLS
+	origins  origins               // of the open links
+	pods     podsOfProcesses       // the same
 }
 
 // LinkOptions are those of a LinkServer.
@@ -62,7 +63,7 @@ func serveLinks(address string, o LinkOptions, c clock.PassiveClock) (*LinkServe
 	if err != nil {
 		return nil, ExplainPort(fmt.Errorf("listen for worker connections: %w", err))
 	}
-	l := &LinkServer{options: o, refusals: pace.New(c), listener: listener, open: map[net.Conn]Hello{}, origins: origins{}, pods: podsOfProcesses{}}
+	l := &LinkServer{options: o, refusals: pace.New(c), listener: listener, open: map[net.Conn]Hello{}, streams: map[net.Conn]net.Conn{}, origins: origins{}, pods: podsOfProcesses{}}
 	l.group.Go(l.accept)
 	return l, nil
 }
@@ -107,7 +108,7 @@ func (l *LinkServer) serve(connection net.Conn) {
 		return
 	}
 	l.mu.Lock()
-	l.open[connection] = hello
+	l.open[connection], l.streams[connection] = hello, stream
 	l.origins.count(hello, 1)
 	l.pods.count(hello, 1)
 	l.mu.Unlock()
@@ -130,7 +131,19 @@ func (l *LinkServer) answer(ctx context.Context, connection net.Conn, hello Hell
 		return
 	}
 	// It fails when the link has ended. The worker asks again by its next one.
-	_ = json.NewEncoder(connection).Encode(deletion{Deleted: &deleted})
+	_ = json.NewEncoder(connection).Encode(notice{Deleted: &deleted})
+}
+
+// Restart asks a worker process to restart, if its link is open. It does not block.
+func (l *LinkServer) Restart(process string, within time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for connection, hello := range l.open {
+		if stream := l.streams[connection]; hello.Process == process && stream != nil && !l.closed {
+			l.options.Logger.Warn("asked a worker to restart, because it fails every job and no other worker succeeds", "pod", hello.Pod)
+			l.group.Go(func() { _ = json.NewEncoder(stream).Encode(notice{RestartWithin: within}) }) // it fails when the link has ended
+		}
+	}
 }
 
 func (l *LinkServer) greet(connection net.Conn) (Hello, error) {
@@ -175,6 +188,7 @@ func (l *LinkServer) leave(connection net.Conn) bool {
 	l.origins.count(l.open[connection], -1)
 	l.pods.count(l.open[connection], -1)
 	delete(l.open, connection)
+	delete(l.streams, connection)
 	return !l.closed
 }
 

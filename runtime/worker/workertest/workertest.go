@@ -26,6 +26,7 @@ const (
 	Snoozed     Outcome = attempt.Snoozed     // [worker.Snooze] or [worker.SnoozeForMaxBackoff]
 	Unavailable Outcome = attempt.Unavailable // [worker.Unavailable]
 	Unanswered  Outcome = attempt.Unanswered  // [worker.Unanswered]
+	Broken      Outcome = attempt.Broken      // [worker.Broken]
 )
 
 // The outcomes of a handler that returns an error after its context has ended.

@@ -130,11 +130,12 @@ func decodeException(m *wire.Exception) (x core.Exception, known bool) {
 	kind, known := exceptionKinds[m.GetKind()]
 	return core.Exception{
 		Sequence: m.GetSequence(), Kind: kind, Reason: Cut(m.GetReason()), Log: CutLog(m.GetLog()), After: time.Duration(m.GetAfterNanos()), Unanswered: m.GetUnanswered(),
+		Broken: m.GetBroken() && m.GetUnanswered(),
 	}, known
 }
 
 func encodeException(x core.Exception) *wire.Exception {
-	return &wire.Exception{Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, Log: x.Log, AfterNanos: int64(x.After), Unanswered: x.Unanswered}
+	return &wire.Exception{Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, Log: x.Log, AfterNanos: int64(x.After), Unanswered: x.Unanswered, Broken: x.Broken}
 }
 
 // DecodeControl drops a message of an unknown kind, or with ranges or results that

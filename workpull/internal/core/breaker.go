@@ -39,32 +39,29 @@ const (
 // breaker follows the failures of one lane at all pods.
 type breaker struct {
 	cfg Breaker
-	streak
+	laneStreak
 	ended      uint32 // streaks so far
 	quietUntil time.Duration
 }
 
-// streak has the failures of all pods since the last confirmation.
-type streak struct {
-	failures int
-	jobs     int // different jobs that had not failed before the streak
-	bad      int // different jobs that had, so that they have failed while another job succeeded
+// laneStreak has the failures of all pods since the last confirmation. Its known jobs have failed while another succeeded.
+type laneStreak struct {
+	streak
 	declared int // runs that are reported, but are no evidence of an outage
 
-	began, failed time.Duration
-	reasons       reasons
-	lengths       failedRuns
-	promising     bool   // since the latest failure, a run has outlasted the failed ones by far
-	promisedBy    uint64 // the token of the latest such run, because each counts once
-	nextProbe     time.Duration
+	reasons    reasons
+	lengths    failedRuns
+	promising  bool   // since the latest failure, a run has outlasted the failed ones by far
+	promisedBy uint64 // the token of the latest such run, because each counts once
+	nextProbe  time.Duration
 }
 
 // reported returns the number of jobs that the streak reports as failing.
-func (s *streak) reported() int {
-	if s.bad < manyBad {
-		return s.jobs + s.declared
+func (s *laneStreak) reported() int {
+	if s.known < manyBad {
+		return s.fresh + s.declared
 	}
-	return s.jobs + s.declared + s.bad
+	return s.fresh + s.declared + s.known
 }
 
 // failedRuns knows how long a run takes to fail in a streak. Runs that began before the streak may have worked for
@@ -116,7 +113,7 @@ func (br *breaker) tune(cfg Breaker) { br.cfg = cfg }
 // tripped reports whether the breaker assumes an outage. It does not after a promising run, or jobs of an hour would
 // be withheld for an hour after the outage.
 func (br *breaker) tripped(now time.Duration) bool {
-	return br.cfg.Jobs > 0 && br.jobs+br.bad >= br.cfg.Jobs && !br.promising && now >= br.quietUntil
+	return br.cfg.Jobs > 0 && br.jobs() >= br.cfg.Jobs && !br.promising && now >= br.quietUntil
 }
 
 // withholds reports whether the retry of a job with this mark must wait beyond its backoff.
@@ -138,8 +135,8 @@ func (br *breaker) extend(now time.Duration, f failedRun) {
 	if br.reported() == 0 { // a few bad jobs do not age a streak
 		br.began, br.lengths = now, failedRuns{afterToken: f.lastToken}
 	}
-	br.failures++
-	br.failed, br.promising = now, false
+	br.streak.extend(now, f.took)
+	br.promising = false
 	br.lengths.add(f.job.token, f.took)
 	br.reasons.add(f.job.ID, f.reason)
 }
@@ -156,11 +153,7 @@ func (br *breaker) countFailure(now time.Duration, f failedRun) {
 	br.extend(now, f)
 	m := &f.job.editRuns().outage
 	if m.streak <= br.ended {
-		if m.streak == 0 {
-			br.jobs++
-		} else {
-			br.bad++
-		}
+		br.meet(m.streak == 0)
 		*m = outageMark{first: now, streak: br.ended + 1}
 	}
 	m.last, m.failures = now, min(m.failures+1, WithholdsAfter)
@@ -174,7 +167,7 @@ func (br *breaker) countSuccess(now time.Duration) {
 }
 
 func (br *breaker) endStreak() {
-	br.streak = streak{}
+	br.laneStreak = laneStreak{}
 	br.ended++
 }
 
@@ -197,7 +190,7 @@ func (br *breaker) tick(now time.Duration, running iter.Seq2[*Job, time.Duration
 // job can fail, so one is enough.
 func (br *breaker) describe(now time.Duration, unavailable bool, s *Snapshot) {
 	s.BreakerTripped = br.tripped(now)
-	several := br.jobs >= 2 && br.failures >= 3 || br.reported() >= longStreak || unavailable && br.jobs > 0
+	several := br.fresh >= 2 && br.failures >= 3 || br.reported() >= longStreak || unavailable && br.fresh > 0
 	if age := now - br.began; several && !br.promising && (age >= FailingAfter || s.BreakerTripped && age >= trippedAfter) {
 		s.FailingJobs, s.FailingFor, s.FailingReason = br.reported(), now-br.began, br.reasons.commonest()
 	}

@@ -34,7 +34,7 @@ func (x *Exception) timedOut() bool { return strings.HasPrefix(x.Reason, timeout
 func (r *running) explainTimeout(now time.Duration, x *Exception) {
 	if x != nil && x.Kind == Rejected && r.timedOut(now) {
 		remark, remarked := strings.CutPrefix(x.Reason, "timed out; ")
-		x.Reason, x.Unanswered = timeoutReason+job.Duration(r.delivery.Timeout).String(), false
+		x.Reason, x.Unanswered = timeoutReason+job.Duration(r.delivery.Timeout).String(), x.Broken
 		if remarked {
 			x.Reason += "; " + remark
 		}

@@ -56,6 +56,7 @@
 //     that also have one set of a tag, and wait for one tag, are a class.
 //   - A suspect is a job that may have killed its worker's process, but is not charged because the cause is unclear.
 //   - An isolated job is a repeated suspect. It is dispatched only to a process that holds no other job.
+//   - A culprit is a job that has crashed or broken its process while it was alone there.
 //   - A job is adopted when a restarted producer lets a worker continue an attempt from an earlier epoch.
 //   - An outcome is late if it arrives after the binding of its attempt has ended.
 package core

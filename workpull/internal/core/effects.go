@@ -80,6 +80,9 @@ const (
 	IllegalChange
 	// ReadTags: answer Operation.Read from the queue's records, and call TagsRead.
 	ReadTags
+	// RestartWorker: have the process of Registration restart, unless its jobs need longer to end than the duration in
+	// Sequence. It needs Local.Restarts.
+	RestartWorker
 )
 
 // Effects of the consumer controller.

@@ -37,6 +37,7 @@ type runHistory struct {
 	spared         bool          // its latest failure was not charged
 	failedIn       uint32        // the latest series of its kind that has counted it, or 0
 	outage         outageMark
+	crash          crashMark
 	canary         canary.Mark
 	countedBytes   int // its share of the memoryEstimate
 }

@@ -51,6 +51,7 @@ type lane struct {
 	expired, expiredBelowLimits lastExpiry
 
 	harm
+	use
 	laneTurn
 	touched, paging bool
 }
@@ -222,8 +223,9 @@ func (ls *lanes) dominates(l *lane) bool { return len(ls.all) > 1 && l.held > 1+
 func (l *lane) countDeclined() { l.declinedInARow++ }
 
 // countConfirmed notes that a worker has confirmed a job.
-func (ls *lanes) countConfirmed(now time.Duration, l *lane) {
+func (ls *lanes) countConfirmed(now time.Duration, l *lane, took time.Duration) {
 	l.declinedInARow, l.confirmedAt = 0, now
+	l.use = use{usedAt: now, quick: max(took, l.jobTime) <= slowJob}
 	ls.endHarm(now, l)
 	l.breaker.countSuccess(now)
 }

@@ -23,11 +23,9 @@ type kindFailures struct {
 
 // series has the failures of a kind since its last success.
 type series struct {
-	jobs, fresh   int // different jobs, and those of them that had not failed before the series
-	began, failed time.Duration
-	longest       time.Duration // of the failed runs
-	reason        string
-	quiet         bool // the kind has stopped coming
+	streak
+	reason string
+	quiet  bool // the kind has stopped coming
 
 	snoozes      int
 	firstSnoozed time.Duration
@@ -53,14 +51,14 @@ func (f *kindFailures) onlySnoozes(now time.Duration) bool {
 func (f *kindFailures) countFailure(now time.Duration, run failedRun) {
 	if t, number := run.job.editRuns(), uint32(f.successes%math.MaxUint32)+1; t.failedIn != number {
 		fresh := t.failedIn == 0
-		if f.jobs == 0 || fresh && f.fresh == 0 && f.jobs < manyBad {
+		if fresh && f.fresh == 0 && f.known < manyBad {
 			f.began, f.longest = now, 0
 		}
-		if t.failedIn, f.jobs = number, f.jobs+1; fresh {
-			f.fresh++
-		}
+		t.failedIn = number
+		f.meet(fresh)
 	}
-	f.failed, f.longest, f.reason, f.quiet = now, max(f.longest, run.took), brief(run.reason), false
+	f.extend(now, run.took)
+	f.reason, f.quiet = brief(run.reason), false
 }
 
 func (f *kindFailures) countSuccess() {
@@ -75,8 +73,8 @@ func (f *kindFailures) tick(now time.Duration, idle bool) {
 	if idle {
 		f.snoozes = 0
 	}
-	if f.jobs > 1 && idle {
-		gap := (f.failed - f.began) / time.Duration(f.jobs-1)
+	if f.jobs() > 1 && idle {
+		gap := (f.failed - f.began) / time.Duration(f.jobs()-1)
 		f.quiet = f.quiet || now-f.failed > min(max(2*gap, shortestQuiet), longestQuiet)
 	}
 }
@@ -93,7 +91,7 @@ func (f *kindFailures) needed() int {
 
 // outlastedBy reports whether a running job has become so old that it is likely to succeed.
 func (f *kindFailures) outlastedBy(age time.Duration) bool {
-	return age > promisingAfter+f.longest+f.longest/2
+	return age > f.promisingAge()
 }
 
 // promisingRuns counts the running jobs of a kind that have outlasted the failed ones.
@@ -116,10 +114,10 @@ func (f *kindFailures) countRunning(now, started time.Duration, p *promisingRuns
 // against jobs that fail again.
 func (f *kindFailures) onlyFails(now time.Duration, promising promisingRuns) bool {
 	switch {
-	case f.jobs < 2 || f.quiet || now-f.began < FailingAfter:
+	case f.jobs() < 2 || f.quiet || now-f.began < FailingAfter:
 		return false
 	case promising.all == 0 && f.fresh >= f.needed():
 		return true
 	}
-	return f.fresh >= max(manyBad, promising.recent+1) || f.jobs >= max(manyBad, promising.all+1)
+	return f.fresh >= max(manyBad, promising.recent+1) || f.jobs() >= max(manyBad, promising.all+1)
 }

@@ -7,7 +7,8 @@ import (
 
 // A job can take its worker away from the other lanes: it crashes the process, or its handler says that it is
 // unavailable. A lane whose jobs keep doing so would take one worker after the other. So it runs only one job at a
-// time, and rests after each such job until that worker is probably back. A success ends this.
+// time, and rests after each such job until that worker is probably back. A success ends this. A single job that
+// keeps crashing rests by itself instead: see countCrash.
 
 const (
 	// crashRest is about how long a crashed worker is away.
@@ -24,12 +25,12 @@ const (
 
 // harm is what a lane has done to its workers since its last success.
 type harm struct {
-	harms             int
-	harmedAt, restEnd time.Duration
+	harms   streak
+	restEnd time.Duration
 }
 
 // harmful reports whether the lane has taken workers away repeatedly. Once could be the worker's own fault.
-func (h *harm) harmful() bool { return h.harms > 1 }
+func (h *harm) harmful() bool { return h.harms.failures > 1 }
 
 // resting returns how long the lane may still start no job.
 func (h *harm) resting(now time.Duration) time.Duration {
@@ -46,8 +47,8 @@ func (ls *lanes) countHarm(now time.Duration, l *lane, away time.Duration) {
 	}) {
 		return
 	}
-	if l.harms == 0 || now-l.harmedAt >= sameHarm {
-		l.harms, l.harmedAt = l.harms+1, now
+	if l.harms.failures == 0 || now-l.harms.failed >= sameHarm {
+		l.harms.extend(now, 0)
 	}
 	l.restEnd = max(l.restEnd, now+min(2*away, longestRest)) // the other lanes need time at a pool's only worker
 	ls.touch(l)

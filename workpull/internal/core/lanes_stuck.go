@@ -93,7 +93,7 @@ func (ls *lanes) findStuck(now time.Duration, w *workers, awaited awaitedFunc, o
 			return &s.Stuck[len(s.Stuck)-1]
 		}
 		if f := &k.failures; s.FailingJobs == 0 && f.onlyFails(now, r.promising) { // otherwise the whole lane is reported
-			note(job.OnlyFailing, f.jobs, now-f.began).Reason = f.reason
+			note(job.OnlyFailing, f.jobs(), now-f.began).Reason = f.reason
 		} else if s.FailingJobs == 0 && f.onlySnoozes(now) && k.inState[jobDelayed] > 0 {
 			note(job.OnlySnoozed, k.inState[jobDelayed], now-f.firstSnoozed)
 		}

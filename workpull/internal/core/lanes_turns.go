@@ -37,7 +37,7 @@ type laneTurn struct {
 	lastTurn    uint64   // the token of its last dispatch
 	parkedUntil time.Duration
 	parked      bool
-	passed      bool // it is left out for the rest of this event, because its retries wait for other pods
+	passed      bool // it is left out for the rest of this event, because its retries wait for other pods or it leaves workers idle
 	node        listNode[*lane]
 }
 

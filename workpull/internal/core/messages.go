@@ -161,6 +161,8 @@ type Exception struct {
 	// Unanswered is set in a rejection if the process that ran the job, such as an HTTP server, gave no answer. A job
 	// in another slot may be the cause.
 	Unanswered bool
+	// Broken is set with Unanswered if that process lives, but must be restarted.
+	Broken bool
 }
 
 // Delivery is a dispatched job as a consumer controller receives it. Several goroutines may read one value.

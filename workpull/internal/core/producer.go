@@ -180,6 +180,9 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 
 	// 4. Return delayed jobs to the backlog, and settle what had to wait until the workers had said what they run.
 	p.retryForLastGood(now)
+	for _, s := range p.lanes.sets {
+		p.retryCured(now, s)
+	}
 	p.releaseForRoom(now)
 	for _, l := range p.lanes.all {
 		p.endDelays(now, l)
@@ -196,6 +199,7 @@ func (p *Producer) Tick(now time.Duration, generation uint64) {
 			p.endBinding(now, b, ReasonLease)
 		} else {
 			p.workers.tick(now, b, p.runsCanceled(b), p.misplaced(b))
+			p.considerRestart(now, b)
 		}
 	}
 
@@ -220,7 +224,8 @@ func (p *Producer) tickLane(now time.Duration, l *lane) {
 	if bl.length() == 0 {
 		bl.overload.forgetWaiting()
 	}
-	if l.harms > 0 && now > l.restEnd+forgetHarm {
+	l.tickUse(now)
+	if l.harms.failures > 0 && now > l.restEnd+forgetHarm {
 		p.lanes.endHarm(now, l)
 	}
 	p.lanes.touch(l)

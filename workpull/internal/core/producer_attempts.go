@@ -47,12 +47,12 @@ func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason
 	switch {
 	case died && (!alone || !ran): // it may have run, for less time than the worker needs to report a start
 		if ran {
-			p.workers.failedAt(now, b.pod, j)
+			p.workers.failedAt(now, b, j, false)
 			p.workers.crashes.note(now, b, j)
 		}
 		p.suspect(now, b, j)
 	case died:
-		p.chargeDeath(now, b, j, string(why))
+		p.chargeDeath(now, b, j, string(why), vanished)
 	case !ran:
 		p.requeue(now, j)
 	case !killed && j.Interruptions() < maxInterruptions:
@@ -62,15 +62,16 @@ func (p *Producer) requeueLost(now time.Duration, b *binding, j *Job, why Reason
 		j.editRuns().interruptions++
 		p.suspect(now, b, j)
 	case killed:
-		p.chargeDeath(now, b, j, "pod evicted or killed")
+		p.chargeDeath(now, b, j, "pod evicted or killed", false)
 	default:
-		p.chargeDeath(now, b, j, "interrupted too often: "+string(why))
+		p.chargeDeath(now, b, j, "interrupted too often: "+string(why), false)
 	}
 }
 
 // suspect requeues a job that may have ended its process, without a charge.
 func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
 	j.noteDeath(now, b)
+	j.runs.crash.note(p.workers.lastToken)
 	if j.sequence <= max(b.started, b.confirmed+1) {
 		p.countSuspect(now, b, j)
 		if l := p.lanes.of(j); l.harmful() { // a suspect of another lane is probably innocent
@@ -83,16 +84,13 @@ func (p *Producer) suspect(now time.Duration, b *binding, j *Job) {
 
 // chargeDeath charges a job that ran alone when its worker ended. After the first death the job is
 // requeued without a backoff, because most deaths have other causes.
-func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what string) {
+func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what string, crashed bool) {
 	j.noteDeath(now, b)
-	p.lanes.countHarm(now, p.lanes.of(j), crashRest)
 	p.workers.crashes.note(now, b, j)
-	p.workers.failedAt(now, b.pod, j)
-	p.lanes.countFailedRun(now, j, b.ranFor(now, j), what+" while it ran")
-	if p.spare(now, now, b, j, what+" while it ran") {
+	p.workers.failedAt(now, b, j, false)
+	if !p.chargeRun(now, b, j, what+" while it ran", true, crashed) {
 		return
 	}
-	p.charge(now, b, j, what+" while it ran")
 	if j.runs.deaths > 1 || p.cfgOf(j).exhausted(j) {
 		p.retry(now, j)
 		return
@@ -100,14 +98,32 @@ func (p *Producer) chargeDeath(now time.Duration, b *binding, j *Job, what strin
 	p.requeue(now, j)
 }
 
+// chargeRun charges a failed run, and reports false if it is spared instead. The run may have taken its worker away, and
+// may have done so by crashing or breaking its process.
+func (p *Producer) chargeRun(now time.Duration, b *binding, j *Job, reason string, away, crashed bool) bool {
+	p.lanes.countFailedRun(now, j, b.ranFor(now, j), reason)
+	spared := p.spare(now, now, b, j, reason)
+	if crashed && !spared {
+		p.countCrash(now, j)
+	} else if away {
+		p.lanes.countHarm(now, p.lanes.of(j), crashRest)
+	}
+	if spared {
+		return false
+	}
+	p.workers.crashes.annotate(j)
+	p.charge(now, b, j, j.runs.crash.reason(reason))
+	return true
+}
+
 // reject charges a job that its worker has failed. If the job got no answer while other jobs ran
 // in its process, it becomes a suspect instead.
 func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
-	p.workers.failedAt(now, b.pod, j)
+	p.workers.failedAt(now, b, j, !x.Unanswered)
 	if (x.Unanswered || x.timedOut()) && b.othersHold() { // a time-out hides that the job got no answer
 		p.workers.noteDeath(b.process)
 	}
-	if x.Unanswered {
+	if x.Unanswered && !x.Broken {
 		p.workers.crashes.note(now, b, j)
 	}
 	if x.Unanswered && b.sharedProcess(j) {
@@ -116,16 +132,10 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 		p.suspect(now, b, j)
 		return
 	}
-	if x.Unanswered {
-		p.lanes.countHarm(now, p.lanes.of(j), crashRest)
-	}
 	p.totalsOf(j).count(jobsRejected)
-	p.lanes.countFailedRun(now, j, b.ranFor(now, j), x.Reason)
-	if p.spare(now, now, b, j, x.Reason) {
-		return
+	if p.chargeRun(now, b, j, x.Reason, x.Unanswered, x.Broken || x.Unanswered && !b.draining) { // a drain may be an eviction
+		p.retry(now, j)
 	}
-	p.charge(now, b, j, x.Reason)
-	p.retry(now, j)
 }
 
 // charge counts the job's current attempt as failed.
@@ -150,14 +160,14 @@ func (p *Producer) recordFailure(now time.Duration, b *binding, j *Job, reason s
 	b.countFailure()
 }
 
-// retry delays a charged job for its backoff, or makes it a dead letter if it has no attempt left.
+// retry delays a charged job for its backoff, or makes it a dead letter if it has no attempt left or is a culprit.
 func (p *Producer) retry(now time.Duration, j *Job) {
-	if p.cfgOf(j).exhausted(j) {
+	if p.cfgOf(j).exhausted(j) || j.editRuns().crash.guilty {
 		p.markDead(now, j)
 		return
 	}
 	t := j.editRuns()
-	t.due, t.snoozed = now+p.jitter(j, p.cfgOf(j).backoff(j.charged())), false
+	t.due, t.snoozed = max(now+p.jitter(j, p.cfgOf(j).backoff(j.charged())), p.cfgOf(j).restsUntil(j)), false
 	p.delay(now, j)
 	p.storage.markUnsaved(j)
 }
@@ -238,7 +248,7 @@ func (p *Producer) ExplainCrash(now time.Duration, pod string, at time.Duration,
 		if !slices.Contains(ids, c.id) {
 			ids = append(ids, c.id)
 		}
-		if j := p.held.get(c.id); j != nil && p.held.replaceReason(j, c.attempt, c.noticed, cause) {
+		if j := p.held.get(c.id); j != nil && p.held.replaceReason(j, c.attempt, c.noticed, c.note+cause) {
 			p.storage.markUnsaved(j)
 		}
 	}

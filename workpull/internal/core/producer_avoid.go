@@ -84,9 +84,9 @@ func (p *Producer) stillAvoids(now time.Duration, j *Job, o *pod) bool {
 // confirmed.
 func (c *ProducerConfig) looksBroken(now time.Duration, o *pod, j *Job) bool {
 	if c.lastAttempt(j) {
-		return !o.worked || o.failures > 1 || o.probation > 0
+		return !o.worked || o.sinceSuccess > 1 || o.probation > 0
 	}
-	return o.streak >= longStreak && now < o.failed+min(c.LastBackoff, failingMemory)
+	return o.failures >= longStreak && now < o.failed+min(c.LastBackoff, failingMemory)
 }
 
 // overdue reports whether a job has waited long enough for another pod.

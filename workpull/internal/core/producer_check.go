@@ -42,6 +42,9 @@ func (p *Producer) checkDispatch() error {
 	allBuffer := p.keys.single.Len()+len(p.keys.rivals) == 0 && !slices.ContainsFunc(p.lanes.deadlines.entries, func(e timedJob) bool { return e.job.hasStartBy() })
 	for _, s := range p.lanes.sets {
 		for l := s.order.head; l != nil && !s.awaitsReservation(); l = l.node.next {
+			if l.keepsFor(p.lastTick) != nil {
+				continue
+			}
 			if open := l.backlog.waiting.open(); open > 0 && p.workers.nextWorker(s.crew, s.buffers() && allBuffer) != nil {
 				return fmt.Errorf("%d jobs wait in the lane %s, and there is demand for %d", open, l.name, p.workers.demand)
 			} else if open > 0 {

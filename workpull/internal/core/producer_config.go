@@ -93,6 +93,8 @@ type Local struct {
 	PagesFailures bool
 	// ReportsFinished asks for the effect Finished.
 	ReportsFinished bool
+	// Restarts is set if the caller can carry out the effect RestartWorker.
+	Restarts bool
 	// Classify returns a job's options with the kind that its payload names. It is for the jobs that were stored without
 	// their kinds, and may be nil.
 	Classify func(job.Options, Payload) job.Options

@@ -136,9 +136,9 @@ func (p *Producer) confirm(now time.Duration, b *binding, upTo uint64, results [
 		l := p.lanes.of(j)
 		p.held.trials.succeed()
 		p.backlogOf(j).overload.completed(now, p.clock.lifetime(j), took)
-		p.workers.confirmedAt(now, b.pod, j)
+		p.workers.confirmedAt(now, b, j, now-began)
 		p.compareConfirmed(now, b, j, took)
-		if p.lanes.countConfirmed(now, l); !adopted {
+		if p.lanes.countConfirmed(now, l, took); !adopted {
 			l.measure(took)
 			p.totalsOf(j).countWork(share)
 		}

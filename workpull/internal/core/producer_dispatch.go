@@ -17,10 +17,11 @@ func (p *Producer) dispatch(now time.Duration, s *laneSet) {
 	}
 	var passed []*lane
 	for l := s.next(); l != nil && !p.stopped; l = s.next() {
-		if p.parkIfLimited(now, l) || p.dispatchNext(now, l) {
+		leaves := l.keepsFor(now) != nil
+		if p.parkIfLimited(now, l) || !leaves && p.dispatchNext(now, l) {
 			continue
 		}
-		if bl := &l.backlog; bl.waiting.open()+bl.overflow.children.open > 0 { // it keeps its turn until it has a worker
+		if bl := &l.backlog; !leaves && bl.waiting.open()+bl.overflow.children.open > 0 { // it keeps its turn until it has a worker
 			break
 		}
 		p.lanes.pass(l)
@@ -163,6 +164,7 @@ func (p *Producer) sendable(now time.Duration, j *Job) bool {
 func (p *Producer) assign(now time.Duration, b *binding, j *Job) {
 	p.setState(j, jobDispatched)
 	l := p.lanes.of(j)
+	j.noteDispatch(b.crew())
 	p.workers.place(now, b, j, l.buffers() && j.buffers())
 	if l.cfg.rateLimited() {
 		p.workers.expectStart(b, l.rate)

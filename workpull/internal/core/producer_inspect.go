@@ -54,7 +54,7 @@ func (p *Producer) Snapshot(now time.Duration) Snapshot {
 		p.periodic.describe(p.clock.wall(now), of)
 	}
 	for i, l := range p.lanes.all {
-		s.Lanes[i].AvoidedSlots = p.avoidedSlots(now, &l.backlog)
+		s.Lanes[i].AvoidedSlots = max(p.avoidedSlots(now, &l.backlog), l.keptSlots(now))
 		s.Add(&s.Lanes[i].Producer)
 	}
 	p.lanes.totals().describe(&s) // with those of removed lanes
@@ -118,7 +118,9 @@ func (p *Producer) Describe(j *Job) job.Info {
 	info := j.describe(p.Origin)
 	switch info.Accepted = p.accepted(j); {
 	case j.state == jobWaiting:
-		info.Detail = p.whyWaiting(j)
+		if info.Detail = p.whyWaiting(j); info.Detail == job.SlotsKept {
+			info.KeptFor = p.lanes.of(j).keepsFor(p.lastTick).name
+		}
 	case j.replaced():
 		info.Detail = job.Replaced
 	case p.tags.awaitsRoom(j):
@@ -165,6 +167,8 @@ func (p *Producer) whyWaiting(j *Job) job.Detail {
 		return job.LaneFull
 	case j.isolated:
 		return job.RunsAlone
+	case l.keptSlots(now) > 0:
+		return job.SlotsKept
 	case j.readRuns().setAside && len(p.avoided(now, j)) > 0:
 		return job.OtherPod
 	case p.backlogOf(j).overflow.children.open > 0 && !j.readRuns().overflow && p.backlogOf(j).overflow.isParent(j, p.shortOfMemory()):

@@ -101,7 +101,7 @@ func (p *Producer) Redrive(now time.Duration, id string) bool {
 		t := j.editRuns()
 		t.failures, t.podFailures, t.deaths = nil, nil, 0
 		t.paged = false
-		t.spared, t.outage, t.canary = false, outageMark{}, canary.Mark{}
+		t.spared, t.outage, t.crash, t.canary = false, outageMark{}, crashMark{}, canary.Mark{}
 		p.lanes.deadlines.watch(j) // the clock may have been set back since its entry was removed
 	}
 	if j.runs != nil && j.state != jobScheduled {

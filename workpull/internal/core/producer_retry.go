@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A failed job returns to the backlog when its backoff ends. The circuit breaker can make that later, and new code sooner.
+// A failed job returns to the backlog when its backoff ends. The circuit breaker and a rest can make that later, and new code sooner.
 
 // endDelays returns the delayed jobs that are due to the backlog, unless the breaker withholds them.
 func (p *Producer) endDelays(now time.Duration, l *lane) {
@@ -16,6 +16,12 @@ func (p *Producer) endDelays(now time.Duration, l *lane) {
 		p.release(now, bl.withheld[0])
 	}
 	for j := bl.takeDelayed(now); j != nil; j = bl.takeDelayed(now) {
+		if p.rests(now, j) {
+			j.runs.due = now + time.Second
+			p.delay(now, j)
+			p.storage.markUnsaved(j)
+			continue
+		}
 		if !p.withholds(now, j) {
 			p.endDelay(now, j)
 			continue

@@ -29,6 +29,7 @@ type rig struct {
 	silent      bool                       // a job that fails gets no answer
 	snoozes     bool                       // a job that fails is snoozed
 	dooms       bool                       // a job that fails is declared dead
+	restarted   func(pod int)              // is called for the effect RestartWorker
 	frozen      func(pod int) bool         // such a pod gets no message; may be nil
 	options     func(job int) job.Options  // may be nil
 	before      func(job int, done func()) // is what a job does first; may be nil
@@ -229,6 +230,9 @@ func (w *rig) settleProducer() {
 						w.settleProducer()
 					}
 				})
+			case RestartWorker:
+				pod, _ := strconv.Atoi(e.Registration.Host)
+				w.restarted(pod)
 			case SetRecall:
 				w.after(RecallDelay, func() { w.p.RecallDue(w.now); w.settleProducer() })
 			}

@@ -46,13 +46,16 @@ func (w *workers) check(held *heldJobs) error {
 // checkCrew verifies that a crew's sets and sums have only its own workers.
 func (w *workers) checkCrew(c *crew) error {
 	var members []*binding
-	usable, emptying := 0, 0
+	usable, free, emptying := 0, 0, 0
 	for position, b := range w.ordered {
 		if sets := c.all(); b == nil || b.crew() != c {
 			if slices.ContainsFunc(sets[:], func(s *positionSet) bool { return s.has(position) }) {
 				return fmt.Errorf("position %d is in a set of a crew that has no worker there", position)
 			}
 			continue
+		}
+		if b.counted.idle {
+			free++
 		}
 		if members = append(members, b); b.usable() {
 			usable++
@@ -63,6 +66,9 @@ func (w *workers) checkCrew(c *crew) error {
 	}
 	if usable != c.usable || emptying != c.isolation.emptying {
 		return fmt.Errorf("a crew has %d usable workers and empties %d processes, counted %d and %d", c.usable, c.isolation.emptying, usable, emptying)
+	}
+	if free != c.free {
+		return fmt.Errorf("a crew has %d idle workers, counted %d", c.free, free)
 	}
 	return c.idle.check(members)
 }

@@ -5,7 +5,7 @@ import "time"
 const (
 	// crashesBytes bounds the memory of all remembered crashes. crashBytes is the memory of one crash without its
 	// strings.
-	crashesBytes, crashBytes = 256 << 10, 80
+	crashesBytes, crashBytes = 256 << 10, 96
 	// crashSlack allows for the difference between two machines' clocks, and for Kubernetes rounding times down to
 	// seconds.
 	crashSlack = 2 * time.Second
@@ -20,6 +20,7 @@ type crashes struct {
 
 type crash struct {
 	id, pod        string
+	note           string // begins the reason; it is a constant
 	attempt        uint32
 	began, noticed time.Duration
 }
@@ -31,6 +32,13 @@ func (c *crashes) note(now time.Duration, b *binding, j *Job) {
 	c.runs = append(c.runs, crash{id: j.ID, pod: b.pod.name, attempt: j.Attempt, began: b.startedAt, noticed: now})
 	for c.bytes += c.runs[len(c.runs)-1].bytes(); c.bytes > crashesBytes; c.runs = c.runs[1:] {
 		c.bytes -= c.runs[0].bytes()
+	}
+}
+
+// annotate has the reason of the latest run say so if it has made its job a culprit.
+func (c *crashes) annotate(j *Job) {
+	if n := len(c.runs); n > 0 && c.runs[n-1].id == j.ID && c.runs[n-1].attempt == j.Attempt {
+		c.runs[n-1].note = j.runs.crash.reason("")
 	}
 }
 

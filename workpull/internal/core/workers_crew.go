@@ -11,10 +11,33 @@ type crew struct {
 	positionSets
 	idle         idleRanking
 	usable       int // the number of its bindings for which binding.usable is true
+	free         int // the number of its idle workers
 	nextPosition int // where round-robin dispatch continues in workers.ordered
 	nextStuck    int // where the search for stuck workers continues
 	isolation    isolation
+	restarts     restarts
+	succeededAt  time.Duration
+	// provenToken is the highest token of a job that has succeeded. doubtedToken is that of the latest dispatch when a job
+	// last crashed although no later one had succeeded.
+	provenToken, doubtedToken uint64
 }
+
+// countSuccess notes a confirmed job.
+func (c *crew) countSuccess(now time.Duration, j *Job) {
+	if c.succeededAt, c.provenToken = now, max(c.provenToken, j.token); j.runs != nil && len(j.runs.podFailures) > 0 {
+		c.restarts.countCured()
+	}
+}
+
+// noteCrash records the crash of a job that was alone. If no job has succeeded since its first, there may be an outage.
+func (c *crew) noteCrash(m *crashMark) {
+	if c.provenToken <= m.first {
+		c.doubtedToken = m.last
+	}
+}
+
+// hasProved reports whether another job has succeeded since a job's first crash, and since the last sign of an outage.
+func (c *crew) hasProved(m *crashMark) bool { return c.provenToken > max(m.first, c.doubtedToken) }
 
 func newCrew(shared bool) *crew {
 	return &crew{shared: shared, isolation: isolation{timeout: firstEmptyTimeout}}
@@ -54,6 +77,9 @@ func (w *workers) setPool(h *process, pool string) {
 	from.markEmptying(h, false)
 	for _, b := range h.bindings {
 		from.remove(b.position)
+		if b.counted.idle {
+			from.free, to.free = from.free-1, to.free+1
+		}
 		if b.counted.usable {
 			from.usable, to.usable = from.usable-1, to.usable+1
 		}

@@ -60,6 +60,7 @@ func (w *workers) indexBinding(b *binding) {
 	c.eligible.put(b.position, free > 0 && b.hasRoom(w.limits.bufferBytes))
 	if idle := free > 0 && b.held == 0; idle != b.counted.idle {
 		w.idle += sign(idle)
+		b.crew().free += sign(idle)
 		b.process.indexIdle(b, idle)
 	}
 	c.recallTargets.put(b.position, free > 0 && b.held == 0 && !b.awaitsRecalled)

@@ -27,9 +27,10 @@ const (
 
 // failureStreak records a pod's failures since its last confirmation, and the pauses that they have caused.
 type failureStreak struct {
-	streak        int
-	began, failed time.Duration // the first and the last failure of the streak
-	evidence      int
+	streak
+	openers   []opener
+	suspected bool // one of them has been in a process that ended
+	evidence  int
 	// afterToken is the token of the latest dispatch when the evidence was complete or the last pause
 	// began. Only a later job can pause the pod: an earlier one may have met an outage of all pods.
 	afterToken uint64
@@ -41,19 +42,21 @@ type failureStreak struct {
 func (o *failureStreak) paused() bool { return o.until != 0 }
 
 // has reports whether a failure at this pod is one of its streak.
-func (o *failureStreak) has(m podFailure) bool { return o.streak > 0 && m.at >= o.began }
+func (o *failureStreak) has(m podFailure) bool { return o.failures > 0 && m.at >= o.began }
 
 // failedAt notes that a job has failed or got no answer at a pod. It pauses the pod if there is enough evidence. A job
 // that other pods have failed too pauses no pod, because the job itself may be at fault.
-func (w *workers) failedAt(now time.Duration, o *pod, j *Job) {
-	t := j.editRuns()
+func (w *workers) failedAt(now time.Duration, b *binding, j *Job, answered bool) {
+	o, t := b.pod, j.editRuns()
+	again := slices.ContainsFunc(t.podFailures, func(m podFailure) bool { return m.pod == o.name && o.has(m) })
 	elsewhere := slices.ContainsFunc(t.podFailures, func(m podFailure) bool { return m.pod != o.name })
-	t.notePodFailure(o.name, now)
-	if o.streak++; o.streak == 1 {
-		o.began = now
+	if answered && !again { // a process that gives no answer restarts anyway
+		o.meet(len(t.podFailures) == 0)
+		o.noteOpener(b, j, len(t.podFailures) > 0)
 	}
-	o.failed = now
-	o.failures++
+	t.notePodFailure(o.name, now)
+	o.extend(now, b.ranFor(now, j))
+	o.sinceSuccess++
 	if o.evidence < longStreak || j.token <= o.afterToken || elsewhere {
 		return
 	}
@@ -63,7 +66,7 @@ func (w *workers) failedAt(now time.Duration, o *pod, j *Job) {
 // pauseKiller pauses a canary at which job after job dies. No other pod can confirm these jobs, so they are no evidence.
 func (w *workers) pauseKiller(now time.Duration, o *pod, j *Job) {
 	if o.pauses == 0 || j.token > o.afterToken {
-		o.streak, o.failed = max(o.streak, 1), now
+		o.failures, o.failed = max(o.failures, 1), now
 		w.pause(now, o)
 	}
 }
@@ -76,13 +79,15 @@ func (w *workers) pause(now time.Duration, o *pod) {
 
 // confirmedAt notes that a pod has confirmed a job, which ends the pod's streak of failures. If the pod had no streak
 // and was not on probation, the confirmation is also evidence against the pods that failed the job.
-func (w *workers) confirmedAt(now time.Duration, o *pod, j *Job) {
-	if o.pauses > 0 && j.token <= o.afterToken { // a long job may have begun before the pod broke
-		return
+func (w *workers) confirmedAt(now time.Duration, b *binding, j *Job, took time.Duration) {
+	o := b.pod
+	if o.pauses > 0 && j.token <= o.afterToken || o.failures >= longStreak && took > max(now-o.began, o.promisingAge()) {
+		return // a long job may have begun before the pod broke
 	}
-	o.failures, o.worked = 0, true
-	trusted := o.probation == 0 && o.streak == 0
-	if o.streak >= longStreak {
+	b.crew().countSuccess(now, j)
+	o.sinceSuccess, o.worked = 0, true
+	trusted := o.probation == 0 && o.failures == 0
+	if o.failures >= longStreak {
 		o.recovered = now
 	}
 	if !trusted {
@@ -119,7 +124,7 @@ func (w *workers) endStreak(o *pod) {
 
 // expirePause gives a pod jobs again once its pause is over, and forgets old failures.
 func (w *workers) expirePause(now time.Duration, o *pod) {
-	if o.streak > 0 && now-o.failed > podMemory {
+	if o.failures > 0 && now-o.failed > podMemory {
 		w.endStreak(o)
 	}
 	if o.paused() && now >= o.until {

@@ -9,13 +9,13 @@ import (
 // pod groups the workers for whose identities podName returns the same name. One fault can break all of them. The
 // record outlives their bindings, because a broken process may crash and start again.
 type pod struct {
-	name      string
-	bindings  []*binding
-	usable    int           // the number of its bindings for which binding.usable is true
-	recovered time.Duration // when a confirmation last ended a long streak
-	probation int           // how many of its next confirmations are no evidence against other pods
-	failures  int           // failures since its last confirmation; unlike the streak, this count never expires
-	worked    bool          // it has confirmed a job
+	name         string
+	bindings     []*binding
+	usable       int           // the number of its bindings for which binding.usable is true
+	recovered    time.Duration // when a confirmation last ended a long streak
+	probation    int           // how many of its next confirmations are no evidence against other pods
+	sinceSuccess int           // failures since its last confirmation; unlike the streak, this count never expires
+	worked       bool          // it has confirmed a job
 	failureStreak
 	role
 }
@@ -57,7 +57,7 @@ func (w *workers) leavePod(b *binding) {
 // forgetPods forgets the pods without workers, unless they have failed jobs recently.
 func (w *workers) forgetPods(now time.Duration) {
 	for name, o := range w.pods {
-		if len(o.bindings) == 0 && (o.streak == 0 || now-o.failed > podMemory) {
+		if len(o.bindings) == 0 && (o.failures == 0 || now-o.failed > podMemory) {
 			delete(w.pods, name)
 		}
 	}

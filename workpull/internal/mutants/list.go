@@ -127,7 +127,7 @@ var mutants = append([]mutant{
 	{"B5", "our own pause is the workers' silence", "w.leasePause += max(0, late)", ""},
 	{"B5", "control messages are no signs of life", "w.beginControl(now, b, m)", "b.control, b.occupied = m.Number, m.Occupied; if m.Kind != Ack { b.reach.answered() }"},
 	{"B12", "a rejected attempt counts as work", "held > b.held && !adopted {", "held >= b.held && !adopted {"},
-	{"B12", "an attempt from before a restart is timed from the restart on", "countConfirmed(now, l); !adopted {", "countConfirmed(now, l); true {"},
+	{"B12", "an attempt from before a restart is timed from the restart on", "countConfirmed(now, l, took); !adopted {", "countConfirmed(now, l, took); true {"},
 	{"B12", "a worker that is idle works", "if b.held == 1 {\n\t\tb.progressedAt = now\n\t}", ""},
 	{"B6", "a late confirmation of a violator counts", "why != ReasonIllegal", "true"},
 	{"B6", "a late confirmation leaves the job where it is", "} else {\n\t\tp.backlogOf(j).remove(j)\n\t}", "} else {\n\t}"},

@@ -18,7 +18,7 @@ var breakerMutants = []mutant{
 	{"breaker", "probes do not slow down", "(now-br.began)/probesPerAge", "0"},
 	{"breaker", "no run is promising", "br.promising, br.promisedBy = true, j.token", ""},
 	{"breaker", "a job that hangs hides an outage", "j.token > br.promisedBy && ", ""},
-	{"breaker", "bad jobs are never reported", "s.bad < manyBad", "true"},
+	{"breaker", "bad jobs are never reported", "s.known < manyBad", "true"},
 	{"breaker", "crashes with several jobs are no evidence", "if j.runs.deaths > 1 {", "if false {"},
 	{"breaker", "an unavailable handler is no evidence", "}); b.pod.worked {", "}); false {"},
 	{"retries", "a new template ends a snooze", "j.runs.snoozed || !wanted(j)", "!wanted(j)"},

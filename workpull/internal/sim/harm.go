@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/workpull/internal/core"
@@ -90,5 +92,19 @@ func (w *World) judgeEvicted(b *binding) {
 	w.Seen[KilledWhileDraining]++
 	if j.evictedIn = w.session; en.afterEviction && !s.Alone {
 		w.fail("an evicted job becomes a suspect", "%s was killed with its pod twice, and is %+v", j.id, s)
+	}
+}
+
+// judgeCulprit checks a job that is dead for its crashes. Evictions and lost leases are none.
+func (w *World) judgeCulprit(j *job, c *core.Job) {
+	w.Seen[Culprit]++
+	others := 0
+	for _, f := range w.failuresOf(c) {
+		if slices.ContainsFunc([]string{"evicted", "interrupted", "timed out", string(core.ReasonStopped)}, func(s string) bool { return strings.Contains(f.Reason, s) }) {
+			others++
+		}
+	}
+	if crashes := int(c.Attempt) - 1 - others; crashes < core.MaxCrashes || w.core.Totals().Confirmed == 0 {
+		w.fail("only a known culprit is dead early", "%s is dead after %d crashes, and %d jobs have succeeded", j.id, crashes, w.core.Totals().Confirmed)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/workpull/operator/workpull/internal/core"
@@ -420,6 +421,10 @@ func (w *World) judgeBuried(c *core.Job) {
 	want := cmp.Or(j.deadAfter, w.attemptsOf(j.id))
 	j.deadAfter = 0
 	charged, kept := int(c.Attempt)-1, len(w.failuresOf(c))
+	if kept > 0 && strings.Contains(w.failuresOf(c)[kept-1].Reason, "crashed or broken its process") {
+		w.judgeCulprit(j, c)
+		want = min(cmp.Or(want, charged), charged)
+	}
 	shortened := w.opt.Tight && kept > 0 && kept < want // a producer that is short of memory keeps only the latest failure
 	if charged != want || charged > j.starts+j.announced || kept != min(want, maxFailures) && !j.skipped && !shortened {
 		w.fail("only a job that ran is charged", "%s is dead after %d charged attempts of %d, with %d failures, and it started %d times", j.id, charged, want, kept, j.starts)

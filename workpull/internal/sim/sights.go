@@ -77,6 +77,7 @@ const (
 	RetriedAtSamePod
 	PausedWorkers
 	Unanswered
+	Culprit
 	KilledWhileDraining
 	RedrivenDelayed
 	KnownFromHistory
@@ -148,7 +149,7 @@ var sightTable = [sights]struct {
 	LookUps: {"look-up", 10_000}, FailedLookUps: {"failed look-up", 2_000},
 
 	RetriedElsewhere: {"retried at another pod", 3_000}, RetriedAtSamePod: {"retried at the same pod", 20}, PausedWorkers: {"paused worker", 100},
-	Unanswered: {"unanswered", 400}, KilledWhileDraining: {"killed while draining", 150},
+	Unanswered: {"unanswered", 400}, Culprit: {"culprit", 10}, KilledWhileDraining: {"killed while draining", 150},
 
 	RedrivenDelayed: {"redriven while delayed", 700}, KnownFromHistory: {"known from an earlier session", 20}, AtLimit: {"at the limit", 20_000},
 	Listed: {"listed", 100_000}, ListsContinued: {"list continued in another session", 700},

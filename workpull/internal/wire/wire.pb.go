@@ -596,7 +596,9 @@ type Exception struct {
 	// slot may be the cause.
 	Unanswered bool `protobuf:"varint,5,opt,name=unanswered,proto3" json:"unanswered,omitempty"`
 	// The end of a failed run's output, in at most 4 KiB.
-	Log           string `protobuf:"bytes,6,opt,name=log,proto3" json:"log,omitempty"`
+	Log string `protobuf:"bytes,6,opt,name=log,proto3" json:"log,omitempty"`
+	// With unanswered: that process lives, but must be restarted.
+	Broken        bool `protobuf:"varint,7,opt,name=broken,proto3" json:"broken,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -671,6 +673,13 @@ func (x *Exception) GetLog() string {
 		return x.Log
 	}
 	return ""
+}
+
+func (x *Exception) GetBroken() bool {
+	if x != nil {
+		return x.Broken
+	}
+	return false
 }
 
 // Result is what a handler returned, or why that is missing. Queues store this
@@ -1732,7 +1741,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x01(\x04R\x04last\"\xad\x02\n" +
+	"\x04last\x18\x02 \x01(\x04R\x04last\"\xc5\x02\n" +
 	"\tException\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x124\n" +
@@ -1742,7 +1751,8 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\n" +
 	"unanswered\x18\x05 \x01(\bR\n" +
 	"unanswered\x12\x10\n" +
-	"\x03log\x18\x06 \x01(\tR\x03log\"c\n" +
+	"\x03log\x18\x06 \x01(\tR\x03log\x12\x16\n" +
+	"\x06broken\x18\a \x01(\bR\x06broken\"c\n" +
 	"\x04Kind\x12\x14\n" +
 	"\x10KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rKIND_REJECTED\x10\x01\x12\x11\n" +

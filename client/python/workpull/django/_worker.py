@@ -18,7 +18,7 @@ from django.utils.json import normalize_json
 
 from .. import _json
 from .._call import Call, Hook, await_out, run_out
-from .._handler import DEAD, SNOOZED, UNAVAILABLE, Canceled, Dead, Failure, RunningJob, meaning, report_lost_result
+from .._handler import BROKEN, DEAD, SNOOZED, UNAVAILABLE, Canceled, Dead, Failure, RunningJob, meaning, report_lost_result
 from .._mask import cause_of
 from . import _declared, _results
 
@@ -96,7 +96,7 @@ class _Attempt:
         if self._job._disturbed:
             raise Canceled
         status = call.error and meaning(call.error)[0]
-        if call.error and status in (SNOOZED, UNAVAILABLE):
+        if call.error and status in (SNOOZED, UNAVAILABLE, BROKEN):
             raise call.error
         retried = (self._retries or _lost_connection(call.error)) and status != DEAD
         if not call.error or not retried or self._job.last_attempt:

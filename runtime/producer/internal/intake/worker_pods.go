@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/podenv"
@@ -25,6 +26,8 @@ type Links interface {
 	PodOf(process string) (pod, revision string)
 	// FromWorker reports whether an IP address or a pod's name is that of a connected worker.
 	FromWorker(address, pod string) bool
+	// Restart asks a connected worker process to restart.
+	Restart(process string, within time.Duration)
 }
 
 // WorkerPods knows the pod of each connected worker process, and of a bounded number of ended ones.
@@ -58,6 +61,13 @@ func (p *WorkerPods) Connected() map[string]string {
 		return links.Pods()
 	}
 	return nil
+}
+
+// Restart is the function of workpull.WithReliableRestarts.
+func (p *WorkerPods) Restart(identity string, within time.Duration) {
+	if links, slot := p.currentLinks(), strings.LastIndexByte(identity, '/'); links != nil && slot > 0 {
+		links.Restart(identity[:slot], within)
+	}
 }
 
 // NoteDeparture remembers the pod of a process whose connection has ended, so that the failed attempts of jobs can
