@@ -90,6 +90,16 @@ func TestPackagesMaskSecrets(t *testing.T) {
 	}
 }
 
+func TestPackagesRunBatches(t *testing.T) {
+	t.Parallel()
+	cases, err := filepath.Abs("../runtime/worker/testdata/batches.json")
+	require.NoError(t, err)
+	for _, script := range []*exec.Cmd{pythonScript(t, "python/test_batched.py"), nodeScript(t, "typescript/batched.test.mjs")} {
+		script.Env = append(script.Environ(), "CASES="+cases)
+		runToEnd(t, script)
+	}
+}
+
 func TestScriptsRunOnTheChosenVersions(t *testing.T) {
 	if testing.Short() {
 		t.Skip("run make test-clients")

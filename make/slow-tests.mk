@@ -5,7 +5,7 @@
 .PHONY: test-long
 test-long: test-setup ## The slow tests of the demo, the charts, the page, the simulations, the outbox, the ways of installing and the release, which make test leaves out
 	go test -count=1 -vet=off -timeout 30m ./charts ./cmd/operator ./test/demo ./workpull/internal/sim ./controllers/internal/sim
-	go test -count=1 -vet=off -run 'TestNoJobDiesInAnOutage|TestAnOutageIsShown|TestPageNamesEachPermission|TestPageFollowsAStandby|TestRecipe' ./runtime/producer ./cmd/kubectl-workpull
+	go test -count=1 -vet=off -run 'TestNoJobDiesInAnOutage|TestAnOutageIsShown|TestPageNamesEachPermission|TestPageFollowsAStandby|TestAPoisonedWorker|TestRecipe' ./runtime/producer ./cmd/kubectl-workpull
 	cd tools && go test -count=1 -vet=off -timeout 30m ./...
 	cd relay && go test -count=1 -vet=off -timeout 30m ./internal/outbox
 

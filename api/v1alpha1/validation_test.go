@@ -211,7 +211,7 @@ func TestInvalidWorkerPoolsAreNamedWithFieldAndAllowedValues(t *testing.T) {
 		"policy value":   {scaleDown(ScalingRules{Policies: []ScalingPolicy{{Type: PodsScalingPolicy, PeriodSeconds: 1}}}), []string{"policies[0].value", "at least 1"}},
 		"schedule range": {schedule(0, 1001), []string{"schedules[0].maxReplicas", "between 0 and 1000"}},
 		"schedule order": {schedule(2, 1), []string{"schedules[0].minReplicas", "not be greater than maxReplicas"}},
-		"concurrency":    {func(w *WorkerPool) { w.Spec.Worker.Concurrency = 101 }, []string{"spec.worker.concurrency", "between 1 and 100"}},
+		"concurrency":    {func(w *WorkerPool) { w.Spec.Worker.Concurrency = 2001 }, []string{"spec.worker.concurrency", "between 1 and 2000"}},
 		"window":         {func(w *WorkerPool) { w.Spec.Worker.FlowControlWindow = 10_001 }, []string{"spec.worker.flowControlWindow", "between 1 and 10000"}},
 		"membership":     {func(w *WorkerPool) { w.Spec.Worker.Membership = "Guest" }, []string{"spec.worker.membership", "Attached", "Member"}},
 		"eviction":       {func(w *WorkerPool) { w.Spec.Eviction.Safe = "true" }, []string{"spec.eviction.safe", "Always", "OnUpgrade", "Never"}},

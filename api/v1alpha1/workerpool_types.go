@@ -160,7 +160,7 @@ type Worker struct {
 	// Number of jobs that a pod runs at once, also called its slots. A change replaces the pods.
 	// +optional
 	// +kubebuilder:default=1
-	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 100",message="concurrency must be between 1 and 100 jobs per pod"
+	// +kubebuilder:validation:XValidation:rule="self >= 1 && self <= 2000",message="concurrency must be between 1 and 2000 jobs per pod"
 	Concurrency int32 `json:"concurrency,omitempty"`
 
 	// Maximum number of jobs that are dispatched to one slot, including the running job. The others are buffered

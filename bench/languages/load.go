@@ -20,9 +20,10 @@ const (
 // These are the handlers beside the plain one, which only counts the job.
 const (
 	coroutine = "async"
-	echo      = "echo" // returns the payload
-	slow      = "slow" // sleeps for 10 ms
-	command   = "exec" // runs script
+	echo      = "echo"  // returns the payload
+	slow      = "slow"  // sleeps for 10 ms
+	command   = "exec"  // runs script
+	batches   = "batch" // takes 20 ms for up to 256 jobs
 )
 
 // script counts a job, as the other handlers do.

@@ -11,6 +11,7 @@ const (
 	redisAlways
 	postgres
 	bareLog // of the type bare
+	noStore
 )
 
 // queue is Workpull or a peer.
@@ -28,6 +29,8 @@ var (
 	asyncio    = queue{name: "Workpull", driver: "workpull_async"}
 	django     = queue{name: "Workpull", driver: "workpull_django", rate: 3000}
 	typeScript = queue{name: "Workpull", driver: "workpull", node: true}
+
+	alone = []queue{{name: "The function alone", driver: "alone", store: noStore, rate: 12_000, bulk: true}}
 
 	celery      = onRedis(queue{name: "Celery", driver: "celery", rate: 1000, bulk: true})
 	rq          = onRedis(queue{name: "RQ", driver: "rq", rate: 1000, bulk: true})
@@ -81,6 +84,7 @@ func rows() []row {
 		{"Python plain `serve`, 8 slots", python, workload{call: work, slots: 8}, all, ofBest(4)},
 		{"Python async `serve`, 8 slots", python, workload{call: work, handler: coroutine, slots: 8}, all, ofBest(9)},
 		{"Python plain `serve`, 8 slots, 100 kB", python, workload{call: work, slots: 8, large: true}, all, ofBest(1.5)},
+		{"Python `batched`, 20 ms for 256 jobs", python, workload{call: work, handler: batches, slots: 512}, alone, ofBest(0.9)},
 		{"Python import and submit", python, workload{call: clientStart}, all, ofBest(2)},
 		{"Python worker's start", python, workload{call: workerStart}, all, ofBest(1)},
 		{"Django `enqueue`", django, workload{call: submit, django: true}, inDjango, ofSynced(1.3)},

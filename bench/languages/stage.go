@@ -51,6 +51,9 @@ func (s *stage) open(ctx context.Context) (err error) {
 	switch s.queue.store {
 	case embedded:
 		return s.startWorkpull(ctx)
+	case noStore:
+		s.env = append(s.env, "BENCH_URL=")
+		return nil
 	case bareLog:
 		if s.bare, err = newBare(s.dir, s.load); err == nil {
 			s.env, s.cleanups = append(s.env, "BENCH_URL="+s.bare.URL), append(s.cleanups, s.bare.close)

@@ -20,7 +20,7 @@ export type Handler = (job: RunningJob) => unknown;
 export type Hook = (job: RunningJob, run: () => Promise<unknown>) => unknown;
 
 /** Fails the attempt with exactly this message, and without a stack. */
-class Failure extends Error {}
+export class Failure extends Error {}
 
 /** Returns a handler that calls the one for the job's header "kind". Another kind fails the attempt. */
 export function byKind(handlers: Record<string, Handler>): Handler {
@@ -192,7 +192,7 @@ function answerToError(job: ReceivedJob, error: unknown): Answer {
   }
 }
 
-const isError = (value: unknown): value is Error => value instanceof Error || typeOf(value) === "Error";
+export const isError = (value: unknown): value is Error => value instanceof Error || typeOf(value) === "Error";
 
 /** Names an exception, its line in the application, and its causes. */
 function describe(error: unknown): string {
@@ -213,7 +213,7 @@ function lineOf(error: Error): string | undefined {
   return (frames.find(([frame]) => !/[/\\](node_modules|(workpull|typescript)[/\\]dist)[/\\]/.test(frame)) ?? frames[0])?.[1];
 }
 
-const messageOf = (error: unknown) => (isError(error) ? shorten(mask(String(error.message)), maxReason) : show(error));
+export const messageOf = (error: unknown) => (isError(error) ? shorten(mask(String(error.message)), maxReason) : show(error));
 
 export const quote = (text: string) => shorten(JSON.stringify(text), 100);
 

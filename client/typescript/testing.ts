@@ -36,7 +36,7 @@ export interface RunOptions {
 }
 
 const states: Record<number, Outcome["state"]> = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
-const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" } as const;
+const jobStates = { confirmed: "confirmed", failed: "dead", broken: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" } as const;
 
 function received({ sent, options, submitted }: Stored, { attempt = 1, lastAttempt }: RunOptions = {}): ReceivedJob {
   const { traceparent, tracestate } = sent.headers;

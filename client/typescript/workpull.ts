@@ -7,6 +7,7 @@ claimUnlessPlain().catch(() => {}); // Deno can deny a client its variables
 
 // `export { Client } from` would compile to a getter, which a user's test cannot replace with a mock.
 export import Client = client.Client;
+export { batched, type BatchFunction, type BatchOptions } from "./batched";
 export { BatchError, IdTakenError, RefusedError, UnavailableError, WorkpullError } from "./errors";
 export { byKind, type Handler, type Hook, withBody } from "./handler";
 export { Broken, Dead, Snooze, Unavailable } from "./outcomes";

@@ -321,7 +321,7 @@ await submitWithWebhook({ id: "inside", body: "", headers: { kind: "done" } }, p
 
 func TestFrameworksPassSeveralJobsToOneCallOfAModel(t *testing.T) {
 	a := newApplication(t, 32)
-	a.write("worker.py", printed(t, "submit-jobs.md", "Run several jobs in one call of a model", "python"))
+	a.write("worker.py", printed(t, "models.md", "Run several jobs in one call", "python"))
 	a.write("model.py", `import os, time
 def model(texts):
     print("a batch of", len(texts))

@@ -22,7 +22,7 @@ type Settings struct {
 	Membership        string        `env:"WORKPULL_MEMBERSHIP" envDefault:"Attached" oneof:"Attached,Member" from:"spec.worker.membership" usage:"whether the worker only connects to the producer, or joins its GoAkt cluster"`
 	ProducerHost      string        `env:"WORKPULL_PRODUCER_HOST" want:"a DNS name or an address of the producer" from:"operator" usage:"DNS name or IPv4 address of the producer's pods; required for Attached workers"`
 	ProducerPort      int           `env:"WORKPULL_PRODUCER_PORT" envDefault:"0" min:"0" max:"65535" usage:"remoting port of the producer; 0 means the same as WORKPULL_REMOTING_PORT"`
-	Concurrency       int           `env:"WORKPULL_CONCURRENCY" envDefault:"1" min:"1" max:"1000" from:"spec.worker.concurrency" usage:"number of jobs that this process runs at once (its slots)"`
+	Concurrency       int           `env:"WORKPULL_CONCURRENCY" envDefault:"1" min:"1" max:"2000" from:"spec.worker.concurrency" usage:"number of jobs that this process runs at once (its slots)"`
 	FlowControlWindow int           `env:"WORKPULL_FLOW_CONTROL_WINDOW" envDefault:"50" min:"1" max:"10000" from:"spec.worker.flowControlWindow" usage:"maximum number of jobs that are dispatched to one slot, including the running job"`
 	Weight            int           `env:"WORKPULL_WEIGHT" envDefault:"0" min:"0" max:"1000" from:"spec.weight" usage:"priority of the worker; workers with a greater weight get jobs first"`
 	DrainTimeout      time.Duration `env:"WORKPULL_DRAIN_TIMEOUT" envDefault:"30s" min:"0s" max:"24h" from:"spec.drain.timeout" usage:"how long running jobs may continue after SIGTERM"`

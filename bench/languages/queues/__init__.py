@@ -11,6 +11,7 @@ Each other module drives one job queue, with those of these functions that its r
 
 import os
 import time
+from collections.abc import Sized
 
 URL, DIR, HANDLER, OPTION = (os.environ["BENCH_" + name] for name in ("URL", "DIR", "HANDLER", "OPTION"))
 SLOTS = int(os.environ["BENCH_SLOTS"])
@@ -33,3 +34,12 @@ def handle(text: str) -> str | None:
         time.sleep(0.01)
     os.write(_runs, b".")
     return text if HANDLER == "echo" else None
+
+
+BATCH_SIZE = 256
+
+
+def handle_batch(jobs: Sized) -> None:
+    """Take 20 ms without the processor, as a model on a GPU does."""
+    time.sleep(0.02)
+    os.write(_runs, b"." * len(jobs))

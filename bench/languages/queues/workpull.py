@@ -3,7 +3,7 @@
 import workpull
 from workpull import Client, Job
 
-from . import HANDLER, OPTION, URL, handle, lane
+from . import BATCH_SIZE, HANDLER, OPTION, URL, handle, handle_batch, lane
 
 client = Client(URL)
 
@@ -39,4 +39,7 @@ async def coroutine(_: object, text: str) -> None:
 
 
 def work() -> None:
-    workpull.serve(coroutine if HANDLER == "async" else plain)
+    if HANDLER == "batch":
+        workpull.serve(workpull.batched(size=BATCH_SIZE)(handle_batch))
+    else:
+        workpull.serve(coroutine if HANDLER == "async" else plain)

@@ -5931,8 +5931,8 @@ spec:
                     format: int32
                     type: integer
                     x-kubernetes-validations:
-                    - message: concurrency must be between 1 and 100 jobs per pod
-                      rule: self >= 1 && self <= 100
+                    - message: concurrency must be between 1 and 2000 jobs per pod
+                      rule: self >= 1 && self <= 2000
                   flowControlWindow:
                     anyOf:
                     - enum:

@@ -79,6 +79,7 @@ class _Server:
             raise TypeError(f"around is {type(around).__name__}; wanted a function that takes a job and returns a context manager")
         concurrency = os.environ.get("WORKPULL_CONCURRENCY", "")
         self.concurrency = concurrency.isdecimal() and int(concurrency) or _ANY_CONCURRENCY
+        _allow_connections(self.concurrency if concurrency else 0)
         self._listener, self._loop = _listen(), loop
         self.runner = Runner(handler, around, loop, self.concurrency)
         self._connections: set[Connection] = set()
@@ -186,6 +187,16 @@ class _Server:
 
 def _unblock_sigterm() -> None:
     signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
+
+
+def _allow_connections(slots: int) -> None:
+    """Each slot has a connection, and many systems allow a process only 1,024 files unless it asks for more."""
+    import resource  # Windows lacks it
+
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if 0 <= soft < 4 * slots:
+        with suppress(OSError, ValueError):
+            resource.setrlimit(resource.RLIMIT_NOFILE, (soft + 2 * slots if hard < 0 else min(hard, soft + 2 * slots), hard))
 
 
 def _listen() -> socket.socket:

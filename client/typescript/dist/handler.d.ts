@@ -10,6 +10,9 @@ export type Handler = (job: RunningJob) => unknown;
  * `run` resolves to what the handler has returned, or rejects with what it has thrown.
  */
 export type Hook = (job: RunningJob, run: () => Promise<unknown>) => unknown;
+/** Fails the attempt with exactly this message, and without a stack. */
+export declare class Failure extends Error {
+}
 /** Returns a handler that calls the one for the job's header "kind". Another kind fails the attempt. */
 export declare function byKind(handlers: Record<string, Handler>): Handler;
 /** Returns a handler that also gets the JSON body, as a function or a schema such as Zod's returns it. If that throws, the job is dead. */
@@ -40,4 +43,6 @@ export type Ending = {
  * with an exception. It cannot hide one, because that would confirm a job that has failed.
  */
 export declare function call(handler: Handler, job: ReceivedJob, around: Hook | undefined): Promise<Ending>;
+export declare const isError: (value: unknown) => value is Error;
+export declare const messageOf: (error: unknown) => string;
 export declare const quote: (text: string) => string;

@@ -1,7 +1,7 @@
 "use strict";
 // Calls a handler, and tells what its return value or exception means.
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.quote = exports.textAnswer = void 0;
+exports.quote = exports.messageOf = exports.isError = exports.textAnswer = exports.Failure = void 0;
 exports.byKind = byKind;
 exports.withBody = withBody;
 exports.call = call;
@@ -13,6 +13,7 @@ const tracing_1 = require("./tracing");
 /** Fails the attempt with exactly this message, and without a stack. */
 class Failure extends Error {
 }
+exports.Failure = Failure;
 /** Returns a handler that calls the one for the job's header "kind". Another kind fails the attempt. */
 function byKind(handlers) {
     const known = new Map(Object.entries(handlers));
@@ -44,7 +45,7 @@ function withBody(schema, handler) {
             body = typeof parsed?.then === "function" ? await parsed : parsed; // the handler starts at once if it can
         }
         catch (cause) {
-            throw new outcomes_1.Dead(`the body is invalid: ${messageOf(cause)}`, { cause });
+            throw new outcomes_1.Dead(`the body is invalid: ${(0, exports.messageOf)(cause)}`, { cause });
         }
         return handler(job, body);
     };
@@ -135,7 +136,7 @@ let resultErrorLoggedAt = -Infinity;
 function withoutResult(job, error) {
     let resultError = "its encoding threw a value that cannot be shown";
     try {
-        resultError = messageOf(error).replace(/[\p{Cc}\s]+/gu, " ").trim() || resultError;
+        resultError = (0, exports.messageOf)(error).replace(/[\p{Cc}\s]+/gu, " ").trim() || resultError;
         if (performance.now() - resultErrorLoggedAt >= resultErrorIntervalMs) {
             resultErrorLoggedAt = performance.now();
             console.error(`job ${(0, exports.quote)(job.id)} is done, but its result cannot be encoded: ${resultError}`);
@@ -161,8 +162,8 @@ function answerToError(job, error) {
             return meant.status === 503 ? { ...(0, exports.textAnswer)(503, describe(meant.error.cause ?? meant.error)), retryAfter } : { status: 429, retryAfter };
         }
         if (error instanceof Failure)
-            return (0, exports.textAnswer)(500, messageOf(error));
-        const stopped = job.lost || (job.canceled && isError(error) && error.name === "AbortError");
+            return (0, exports.textAnswer)(500, (0, exports.messageOf)(error));
+        const stopped = job.lost || (job.canceled && (0, exports.isError)(error) && error.name === "AbortError");
         if (!stopped) {
             console.error("job %s failed in attempt %d:", (0, exports.quote)(job.id), job.attempt, (0, mask_1.withoutSecrets)(error));
             job.keepLog(error);
@@ -174,16 +175,17 @@ function answerToError(job, error) {
     }
 }
 const isError = (value) => value instanceof Error || (0, json_1.typeOf)(value) === "Error";
+exports.isError = isError;
 /** Names an exception, its line in the application, and its causes. */
 function describe(error) {
-    if (!isError(error))
+    if (!(0, exports.isError)(error))
         return `the handler threw ${show(error)}`;
     const parts = [];
     for (let cause = error; cause !== undefined && parts.length < maxCauses;) {
-        if (!isError(cause))
+        if (!(0, exports.isError)(cause))
             return [...parts, show(cause)].join("; caused by ");
         const line = lineOf(cause);
-        parts.push([cause.name, messageOf(cause)].filter(Boolean).join(": ") + (line ? ` (${line})` : ""));
+        parts.push([cause.name, (0, exports.messageOf)(cause)].filter(Boolean).join(": ") + (line ? ` (${line})` : ""));
         cause = cause.cause ?? cause.errors?.[0];
     }
     return parts.join("; caused by ");
@@ -193,7 +195,8 @@ function lineOf(error) {
     const frames = [...String(error.stack).slice(-maxReason).matchAll(/^ +at (?!.*node:).*?([^/\\ (]+:\d+):\d+\)?$/gm)];
     return (frames.find(([frame]) => !/[/\\](node_modules|(workpull|typescript)[/\\]dist)[/\\]/.test(frame)) ?? frames[0])?.[1];
 }
-const messageOf = (error) => (isError(error) ? shorten((0, mask_1.mask)(String(error.message)), maxReason) : show(error));
+const messageOf = (error) => ((0, exports.isError)(error) ? shorten((0, mask_1.mask)(String(error.message)), maxReason) : show(error));
+exports.messageOf = messageOf;
 const quote = (text) => shorten(JSON.stringify(text), 100);
 exports.quote = quote;
 function show(value) {

@@ -11,7 +11,7 @@ const progress_1 = require("./progress");
 const received_1 = require("./received");
 const run_1 = require("./run");
 const states = { 200: "confirmed", 422: "dead", 429: "snoozed", 500: "failed", 503: "unavailable" };
-const jobStates = { confirmed: "confirmed", failed: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" };
+const jobStates = { confirmed: "confirmed", failed: "dead", broken: "dead", dead: "dead", snoozed: "delayed", unavailable: "delayed", canceled: "dropped" };
 function received({ sent, options, submitted }, { attempt = 1, lastAttempt } = {}) {
     const { traceparent, tracestate } = sent.headers;
     const fields = Object.entries({

@@ -1,5 +1,6 @@
 import * as client from "./client";
 export import Client = client.Client;
+export { batched, type BatchFunction, type BatchOptions } from "./batched";
 export { BatchError, IdTakenError, RefusedError, UnavailableError, WorkpullError } from "./errors";
 export { byKind, type Handler, type Hook, withBody } from "./handler";
 export { Broken, Dead, Snooze, Unavailable } from "./outcomes";

@@ -34,12 +34,14 @@ var __importStar = (this && this.__importStar) || (function () {
     };
 })();
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.Unavailable = exports.Snooze = exports.Dead = exports.Broken = exports.withBody = exports.byKind = exports.WorkpullError = exports.UnavailableError = exports.RefusedError = exports.IdTakenError = exports.BatchError = exports.Client = void 0;
+exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.Unavailable = exports.Snooze = exports.Dead = exports.Broken = exports.withBody = exports.byKind = exports.WorkpullError = exports.UnavailableError = exports.RefusedError = exports.IdTakenError = exports.BatchError = exports.batched = exports.Client = void 0;
 const claim_1 = require("./claim");
 const client = __importStar(require("./client"));
 (0, claim_1.claimUnlessPlain)().catch(() => { }); // Deno can deny a client its variables
 // `export { Client } from` would compile to a getter, which a user's test cannot replace with a mock.
 exports.Client = client.Client;
+var batched_1 = require("./batched");
+Object.defineProperty(exports, "batched", { enumerable: true, get: function () { return batched_1.batched; } });
 var errors_1 = require("./errors");
 Object.defineProperty(exports, "BatchError", { enumerable: true, get: function () { return errors_1.BatchError; } });
 Object.defineProperty(exports, "IdTakenError", { enumerable: true, get: function () { return errors_1.IdTakenError; } });
