@@ -181,6 +181,7 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 	case *tick:
 		c.followSuspension(ctx, now)
 		c.core.Tick(now)
+		c.progress.setMove(c.core.ShouldMove(now))
 		c.arm()
 	case *flush:
 		c.core.Flush(now)
@@ -218,11 +219,11 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 	case *Confirmed:
 		c.core.Confirmed(now, c.local(ctx), m.session, m.binding, m.sequence, m.id, m.result)
 	case *Rejected:
-		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Rejected, Reason: m.reason, Log: m.log, Unanswered: m.unanswered, Broken: m.broken})
+		c.decline(ctx, now, m.outcome, core.Exception{Kind: core.Rejected, Reason: m.reason, Log: m.log, Unanswered: m.unanswered, Broken: m.broken})
 	case *Snoozed:
-		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Snoozed, Log: m.log, After: m.after})
+		c.decline(ctx, now, m.outcome, core.Exception{Kind: core.Snoozed, Log: m.log, After: m.after, Moved: m.moved})
 	case *Dead:
-		c.core.Declined(now, c.local(ctx), m.session, m.binding, m.id, core.Exception{Sequence: m.sequence, Kind: core.Dead, Reason: m.reason, Log: m.log})
+		c.decline(ctx, now, m.outcome, core.Exception{Kind: core.Dead, Reason: m.reason, Log: m.log})
 	case *handlerRestarted:
 		if m.outcome == c.told { // one that was confirmed before the panic is not told again
 			c.core.HandlerRestarted(now)
@@ -386,6 +387,7 @@ func (c *consumerController) deliver(now time.Duration, e *core.Effect) {
 		parties:      parties{endpoint: c.actor, controller: c.self},
 		confirmation: confirmation{outcome: c.told, resultLimit: d.ResultLimit},
 		attempt:      d.Attempt, last: d.Last, token: d.Token, epoch: d.Epoch, payload: payload, deadline: c.deadline(), progress: &c.progress,
+		checkpoint: d.Checkpoint,
 	})
 }
 
@@ -397,4 +399,11 @@ func (c *consumerController) drain(now time.Duration, m *drain) {
 		c.waiting = append(c.waiting, m.done)
 	}
 	c.core.Drain(now) // also after a pause, which is then no longer one
+	c.progress.setMove(c.core.ShouldMove(now))
+}
+
+// decline passes on an outcome other than a confirmation, with the run's last checkpoint.
+func (c *consumerController) decline(ctx *actor.ReceiveContext, now time.Duration, of outcome, x core.Exception) {
+	x.Sequence, x.Checkpoint = of.sequence, c.progress.checkpointOf(of)
+	c.core.Declined(now, c.local(ctx), of.session, of.binding, of.id, x)
 }

@@ -21,6 +21,7 @@ type Snoozed struct {
 	outcome
 	after time.Duration
 	log   string
+	moved bool
 }
 
 // NewSnoozed snoozes delivery. A time outside MinSnooze and MaxSnooze is replaced by the

@@ -240,6 +240,7 @@ type Delivery struct {
 	payload      proto.Message
 	deadline     *time.Time // nil is none
 	progress     *progressBuffer
+	checkpoint   string
 }
 
 // confirmation is the part of a Delivery that serves as its usual answer, which saves an allocation.

@@ -43,14 +43,18 @@ func shortened(p *job.Progress) *job.Progress {
 // progressDue tells a consumer controller to empty its progressBuffer.
 type progressDue struct{ internal }
 
-// progressBuffer passes progress from a handler's goroutines to the consumer controller. It holds at most one
+// progressBuffer passes progress and checkpoints from a handler's goroutines to the consumer controller. It holds at most one
 // report, which is the latest of the current delivery. Its timer runs only while it holds one.
 type progressBuffer struct {
 	mu       sync.Mutex
 	delivery outcome // the current one
 	latest   job.Progress
-	full     bool
-	timer    *time.Timer
+	reported bool // latest is set
+	full     bool // it has something to send
+	// checkpoint stays until the next delivery, for the answer. move is the answer to a save.
+	checkpoint string
+	move       bool
+	timer      *time.Timer
 }
 
 // start sets the function that is called when the buffer should be emptied.
@@ -68,7 +72,7 @@ func (b *progressBuffer) expect(delivery outcome) {
 	defer b.mu.Unlock()
 	if delivery != b.delivery { // a restarted worker actor gets the same one again
 		b.clear()
-		b.delivery = delivery
+		b.delivery, b.checkpoint, b.move = delivery, "", false
 	}
 }
 
@@ -78,10 +82,43 @@ func (b *progressBuffer) put(delivery outcome, p job.Progress) {
 	if delivery != b.delivery {
 		return
 	}
-	if b.latest = p; !b.full {
+	b.latest, b.reported = p, true
+	b.fill()
+}
+
+// save keeps a checkpoint, and reports whether its job should move.
+func (b *progressBuffer) save(delivery outcome, checkpoint string) (move bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if delivery != b.delivery {
+		return false
+	}
+	b.checkpoint = checkpoint
+	b.fill()
+	return b.move
+}
+
+// fill starts the timer. The caller holds mu.
+func (b *progressBuffer) fill() {
+	if !b.full {
 		b.full = true
 		b.timer.Reset(core.ProgressInterval)
 	}
+}
+
+func (b *progressBuffer) setMove(move bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.move = move
+}
+
+func (b *progressBuffer) checkpointOf(delivery outcome) string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if delivery != b.delivery {
+		return ""
+	}
+	return b.checkpoint
 }
 
 // emptyInto gives the report to a controller's core. It keeps the report if the core cannot send it yet.
@@ -91,7 +128,11 @@ func (b *progressBuffer) emptyInto(c *core.Consumer, now time.Duration) {
 	if !b.full {
 		return
 	}
-	if wait := c.Progress(now, b.delivery.session, b.delivery.binding, b.delivery.sequence, b.latest.Clean()); wait > 0 {
+	report := core.Report{Checkpoint: b.checkpoint}
+	if b.reported {
+		report.Progress = new(b.latest.Clean())
+	}
+	if wait := c.Progress(now, b.delivery.session, b.delivery.binding, b.delivery.sequence, report); wait > 0 {
 		b.timer.Reset(wait)
 		return
 	}
@@ -101,7 +142,7 @@ func (b *progressBuffer) emptyInto(c *core.Consumer, now time.Duration) {
 // clear discards the report. The caller holds mu.
 func (b *progressBuffer) clear() {
 	if b.full {
-		b.latest, b.full = job.Progress{}, false
+		b.latest, b.reported, b.full = job.Progress{}, false, false
 		b.timer.Stop()
 	}
 }

@@ -184,6 +184,8 @@ type progressValues struct {
 	// completed. Both are stored as flags beside the fate.
 	Canceled bool `json:"canceled,omitempty"`
 	Done     bool `json:"done,omitempty"`
+	// Checkpoint is in Base64, so that it has none of the texts that a search in the JSON looks for.
+	Checkpoint []byte `json:"checkpoint,omitempty"`
 	// Erased is set if the job's record keeps only its id and its end.
 	Erased bool `json:"erased,omitempty"`
 	// ReplacedBy is the id of the later job with its unique key for which it was canceled.

@@ -1,5 +1,6 @@
 // A job that the agent has sent, and what is known of its cancellation.
 
+import { encodeCheckpoint, sendCheckpoint } from "./checkpoint";
 import { fromJson } from "./json";
 import { linesOf, withJob } from "./log";
 import { Dead } from "./outcomes";
@@ -25,6 +26,9 @@ export class ReceivedJob implements RunningJob {
   readonly headers = Object.create(null) as Record<string, string>; // a header can have the name "constructor"
   readonly trace: RunningJob["trace"] = {};
   [progressKey]?: Pick<ProgressBuffer, "put">;
+  checkpoint?: unknown;
+  readonly #progressUrl?: string;
+  #saved: Promise<unknown> = Promise.resolve(); // keeps the saves in order
   #keepLog?: (lines: string) => void;
   readonly #timeoutAt: number;
   #lost = false;
@@ -44,6 +48,9 @@ export class ReceivedJob implements RunningJob {
     this.group = fields.get("workpull-group");
     const submitted = fields.get("workpull-submitted");
     this.submitted = submitted === undefined ? undefined : new Date(submitted);
+    const checkpoint = fields.get("workpull-checkpoint");
+    if (checkpoint !== undefined) this.checkpoint = JSON.parse(checkpoint);
+    this.#progressUrl = fields.get("workpull-progress-url");
     this.token = fields.get("workpull-token") ?? "";
     this.contentType = fields.get("content-type") ?? "";
     for (const [name, value] of fields) {
@@ -82,7 +89,7 @@ export class ReceivedJob implements RunningJob {
     return this.#disturbedAtEnd === false;
   }
 
-  /** Whether one of the function's processes was ended while it ran. */
+  /** Whether one of the function's processes was ended while it ran, or the job moves. */
   get lost(): boolean {
     return this.#lost;
   }
@@ -121,7 +128,19 @@ export class ReceivedJob implements RunningJob {
     this.#keepLog?.(linesOf(values));
   }
 
-  // These three are properties, so that a handler can destructure its job.
+  // These are properties, so that a handler can destructure its job.
+  readonly save = (value: unknown): Promise<void> => {
+    const text = encodeCheckpoint(value);
+    this.checkpoint = JSON.parse(text);
+    const saved = this.#saved.then(async () => {
+      if (!this.#progressUrl || (await sendCheckpoint(this.#progressUrl, text))) return;
+      this.noteLoss();
+      throw new DOMException("the job moves to another worker", "AbortError");
+    });
+    this.#saved = saved.catch(() => {}); // a save without an await must not end the process
+    return saved;
+  };
+
   readonly log = (...values: unknown[]): void => {
     const lines = linesOf(values);
     this.#keepLog?.(lines);

@@ -25,12 +25,16 @@ export interface Outcome {
   seconds?: number;
   /** Each report of the handler. It is absent if there is none. */
   progress?: { fraction: number; text?: string }[];
+  /** What the job has last saved, if anything. */
+  checkpoint?: unknown;
 }
 
 export interface RunOptions {
   around?: Hook;
   attempt?: number;
   lastAttempt?: boolean;
+  /** What an earlier run has saved. */
+  checkpoint?: unknown;
   /** Cancels the job. */
   signal?: AbortSignal;
 }
@@ -57,12 +61,14 @@ export async function runJob(handler: Handler, job: Job, options: RunOptions = {
 
 async function attempt(handler: Handler, stored: Stored, options: RunOptions): Promise<Outcome> {
   const [job, { around, signal }] = [received(stored, options), options];
+  job.checkpoint = options.checkpoint;
   const progress: NonNullable<Outcome["progress"]> = [];
   job[progressKey] = { put: (fraction, text) => void progress.push(text ? { fraction, text } : { fraction }) };
   const [run, abort] = [await runner(handler, around), () => job.cancel()];
   signal?.addEventListener("abort", abort);
   if (signal?.aborted) abort();
   const outcome = outcomeOf(await run(job));
+  if (job.checkpoint !== undefined) outcome.checkpoint = job.checkpoint;
   signal?.removeEventListener("abort", abort);
   return progress.length > 0 ? { ...outcome, progress } : outcome;
 }

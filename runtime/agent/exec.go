@@ -2,11 +2,13 @@ package agent
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -98,14 +100,27 @@ func (r *runner) run(ctx context.Context, job *worker.Job) error {
 		return worker.Dead(err)
 	}
 	id := job.ID // a daemon that keeps stderr open must not keep the job's body
-	p, err := r.start(env, worker.ResultLimit(ctx), newJobLog(ctx, job, r.Stderr, r.secrets), func(report string) { r.reports.take(ctx, id, report) })
+	running, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	save := func(line string) { // the command cannot be told otherwise that it must move, or that the line is invalid
+		if err := worker.Save(ctx, json.RawMessage(strings.TrimSpace(line))); err != nil {
+			stop(err)
+		}
+	}
+	p, err := r.start(env, worker.ResultLimit(ctx), newJobLog(ctx, job, r.Stderr, r.secrets), func(report string) { r.reports.take(ctx, id, report) }, save)
 	if err != nil {
 		return r.failedToStart(err)
 	}
 	if r.Guard != nil {
 		defer r.Guard(p.pid)()
 	}
-	status, err := p.run(ctx, job.Body, r.stopGrace)
+	status, err := p.run(running, job.Body, r.stopGrace)
+	if ctx.Err() == nil && running.Err() != nil {
+		if err == nil { // it has exited before it could be stopped
+			return context.Cause(running)
+		}
+		err = context.Cause(running)
+	}
 	stdout, unread := p.stdout.take()
 	if err != nil {
 		// A killed process can stay, for example in a call to a lost file server. It keeps its slot, but not the agent.

@@ -42,6 +42,9 @@ func jobEnv(inherited []string, job *worker.Job, d worker.Delivery, last bool) (
 	if !job.Submitted.IsZero() {
 		own = append(own, podenv.JobPrefix+"SUBMITTED="+job.Submitted.Format(submittedLayout))
 	}
+	if job.Checkpoint != nil {
+		own = append(own, podenv.JobPrefix+"CHECKPOINT="+string(job.Checkpoint))
+	}
 	if job.After != "" {
 		own = append(own, podenv.JobPrefix+"AFTER="+job.After)
 	}

@@ -26,7 +26,7 @@ type process struct {
 	stderr *stderrCopy
 }
 
-func (r *runner) start(env []string, resultLimit int, log *jobLog, report func(string)) (*process, error) {
+func (r *runner) start(env []string, resultLimit int, log *jobLog, report, save func(string)) (*process, error) {
 	childOut, stdout, err := openStdout(resultLimit)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (r *runner) start(env []string, resultLimit int, log *jobLog, report func(s
 		return nil, err
 	}
 	defer childErr.Close()
-	p := &process{stdin: stdin, stdout: stdout, stderr: copyStderr(log, filterProgress(stderr, report))}
+	p := &process{stdin: stdin, stdout: stdout, stderr: copyStderr(log, filterProgress(stderr, report, save))}
 	p.pid, p.exited, err = r.reaper.start(r.path, r.Args, &os.ProcAttr{
 		Env: env, Files: []*os.File{childIn, childOut, childErr}, Sys: &syscall.SysProcAttr{Setsid: true},
 	})

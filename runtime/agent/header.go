@@ -33,6 +33,7 @@ func headerOf(ctx context.Context, job *worker.Job, d worker.Delivery) http.Head
 	if !job.Submitted.IsZero() {
 		header["Workpull-Submitted"] = []string{job.Submitted.Format(submittedLayout)}
 	}
+	optional(checkpointHeader, string(job.Checkpoint))
 	optional("Traceparent", d.TraceParent)
 	optional("Tracestate", d.TraceState)
 	// Without the prefix, a client could set Host or Authorization inside the pod.

@@ -17,7 +17,7 @@ import (
 // agent takes progress in informational responses. An earlier agent fails the job after 1 MiB of those.
 const progressURLHeader = "Workpull-Progress-Url"
 
-// progressServer takes the progress and the logs that HTTP handlers post. Each request to a handler gets a URL of its own, which
+// progressServer takes the progress, the logs and the checkpoints that HTTP handlers post. Each request to a handler gets a URL of its own, which
 // works only until that request is answered. So a late report never reaches another job or attempt.
 type progressServer struct {
 	logger *slog.Logger
@@ -75,15 +75,15 @@ func (s *progressServer) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.s
 
 func (s *progressServer) serve(w http.ResponseWriter, r *http.Request) *problem {
 	digits, ours := strings.CutPrefix(r.URL.Path, s.path)
-	digits, isLog := strings.CutSuffix(digits, "/log")
+	digits, kind, hasKind := strings.Cut(digits, "/")
 	number, err := strconv.ParseUint(digits, 10, 64)
-	if !ours || err != nil {
+	if !ours || err != nil || hasKind && kind != "log" && kind != "checkpoint" {
 		return &problem{http.StatusNotFound, fmt.Sprintf("there is no path %.200q", r.URL.Path), "the URL in the job's header " + progressURLHeader}
 	}
 	if r.Method != http.MethodPost {
 		return wrongMethod(w, r, http.MethodPost)
 	}
-	report, p := readReport(r, isLog)
+	report, p := readReport(r, kind)
 	if p != nil {
 		return p
 	}
@@ -93,7 +93,9 @@ func (s *progressServer) serve(w http.ResponseWriter, r *http.Request) *problem 
 	if !running {
 		return &problem{http.StatusGone, "the attempt is over", "reports only until the job's request is answered"}
 	}
-	report(ctx)
+	if err := report(ctx); err != nil {
+		return &problem{http.StatusGone, err.Error(), "no more work on this job, and any answer to its request"}
+	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
@@ -22,8 +23,10 @@ import (
 const (
 	// progressHeader names a report in an informational response. With a colon, it begins one in a command's stderr.
 	progressHeader = "Workpull-Progress"
-	// maxReportBytes is how much of a report is read. It is well above the text that is kept.
-	maxReportBytes = 4 * job.MaxProgressBytes
+	// checkpointHeader gives a job its checkpoint. With a colon, it begins a line of stderr that saves one.
+	checkpointHeader = "Workpull-Checkpoint"
+	// maxReportBytes is how much of a report is read. It is well above what is kept.
+	maxReportBytes = 2 * job.MaxCheckpointBytes
 	wantedReport   = "a fraction from 0 to 1, such as 0.4, 2/5 or 40%, and after a space an optional text"
 )
 
@@ -64,14 +67,36 @@ func readProgress(r *http.Request) (job.Progress, *problem) {
 	return progress, nil
 }
 
-// readReport reads the progress or the lines of a log in a request, and returns a function that gives them to a job.
-func readReport(r *http.Request, isLog bool) (func(context.Context), *problem) {
-	if isLog {
+// report gives something to the job of a context. Its error is worker.ErrMoved or nil.
+type report func(context.Context) error
+
+// readReport reads the progress, the lines of a log or the checkpoint in a request.
+func readReport(r *http.Request, kind string) (report, *problem) {
+	switch kind {
+	case "log":
 		lines, p := readLog(r)
-		return func(ctx context.Context) { _, _ = io.WriteString(worker.Log(ctx), lines) }, p // the log takes everything
+		return func(ctx context.Context) error { _, err := io.WriteString(worker.Log(ctx), lines); return err }, p // the log takes everything
+	case "checkpoint":
+		value, p := readCheckpoint(r)
+		return func(ctx context.Context) error { return worker.Save(ctx, value) }, p
 	}
 	progress, p := readProgress(r)
-	return func(ctx context.Context) { worker.SetProgress(ctx, progress.Fraction, progress.Text) }, p
+	return func(ctx context.Context) error { worker.SetProgress(ctx, progress.Fraction, progress.Text); return nil }, p
+}
+
+func readCheckpoint(r *http.Request) (json.RawMessage, *problem) {
+	if _, p := queryOf(r); p != nil {
+		return nil, p
+	}
+	value, err := readStart(r.Body, job.MaxCheckpointBytes+1)
+	if err != nil {
+		return nil, brokenBody(err)
+	}
+	if _, err := job.CompactCheckpoint(value); err != nil {
+		wrong, wanted, _ := strings.Cut(err.Error(), "; wanted ")
+		return nil, &problem{http.StatusBadRequest, wrong, wanted}
+	}
+	return value, nil
 }
 
 // readStart returns the first bytes of a request's body. It reads the whole body, because a client may not

@@ -232,15 +232,19 @@ func (x *exchange) heartbeat(token string, d time.Duration) bool {
 	return true
 }
 
-// setProgress reports whether the attempt is open. It is no heartbeat, which would shorten the time of an earlier one.
-func (x *exchange) report(token string, give func(context.Context)) bool {
+// report reports whether the attempt is open. It is no heartbeat, which would shorten the time of an earlier one.
+func (x *exchange) report(token string, give report) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	a, open := x.attempts[token]
-	if open {
-		give(a.ctx)
+	if !open {
+		return false
 	}
-	return open
+	moved := give(a.ctx)
+	if moved != nil { // the loop waits for this answer, so it does no further work
+		x.endLocked(a, moved)
+	}
+	return moved == nil
 }
 
 // resultLimit returns the limit of an attempt's result, or 0 if the attempt is over.
@@ -255,10 +259,10 @@ func (x *exchange) resultLimit(token string) int {
 
 // answer is what a request says about an attempt.
 type answer struct {
-	outcome error                 // what a worker.Handler returns
-	result  job.Result            // of a confirmation
-	extend  time.Duration         // of a heartbeat
-	report  func(context.Context) // gives the job its progress or a part of its log
+	outcome error         // what a worker.Handler returns
+	result  job.Result    // of a confirmation
+	extend  time.Duration // of a heartbeat
+	report  report
 }
 
 // end gives an attempt its answer. It reports whether that answer counts.

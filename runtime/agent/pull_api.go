@@ -30,7 +30,7 @@ const (
 )
 
 var (
-	attemptPath = regexp.MustCompile(`(?s)^/v1/attempts/([^/]*)/(confirm|reject|heartbeat|progress|log)$`)
+	attemptPath = regexp.MustCompile(`(?s)^/v1/attempts/([^/]*)/(confirm|reject|heartbeat|progress|log|checkpoint)$`)
 	tokenFormat = regexp.MustCompile(fmt.Sprintf(`^[-0-9]+[A-Z2-7]{%d}$`, tokenSuffixLength))
 )
 
@@ -68,7 +68,7 @@ func (api pullAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		p = wrongMethod(w, r, http.MethodPost)
 	default:
 		p = &problem{http.StatusNotFound, fmt.Sprintf("there is no path %.200q", r.URL.Path),
-			"GET " + nextPath + ", or POST /v1/attempts/{token}/confirm, /reject, /heartbeat, /progress or /log"}
+			"GET " + nextPath + ", or POST /v1/attempts/{token}/confirm, /reject, /heartbeat, /progress, /log or /checkpoint"}
 	}
 	p.write(w)
 }
@@ -115,7 +115,7 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 	switch verb {
 	case "heartbeat":
 		accepted = api.heartbeat(token, given.extend)
-	case "progress", "log":
+	case "progress", "log", "checkpoint":
 		accepted = api.report(token, given.report)
 	default:
 		accepted = api.end(token, given)
@@ -124,7 +124,7 @@ func (api pullAPI) serveAttempt(w http.ResponseWriter, r *http.Request, token, v
 		w.WriteHeader(http.StatusNoContent)
 		return nil
 	}
-	return &problem{http.StatusGone, "the attempt is over: it was answered, was canceled, timed out, or had no heartbeat for a minute",
+	return &problem{http.StatusGone, "the attempt is over: it was answered, was canceled, timed out, moves to another worker, or had no heartbeat for a minute",
 		"no more work on this job, and a request for the next; before a step of over a minute, heartbeat?extend=1h"}
 }
 
@@ -136,8 +136,8 @@ func (api pullAPI) readAnswer(r *http.Request, token, verb string) (p *problem, 
 		parameters = []string{"after", "dead", "broken"}
 	case "heartbeat":
 		parameters = []string{"extend"}
-	case "progress", "log":
-		given.report, p = readReport(r, verb == "log")
+	case "progress", "log", "checkpoint":
+		given.report, p = readReport(r, verb)
 		return p, given
 	}
 	query, p := queryOf(r, parameters...)

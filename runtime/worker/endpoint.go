@@ -173,6 +173,9 @@ func (e *endpoint) call(ctx context.Context, r *task, d delivery) (err error) {
 		Body: payload.GetBody(), ContentType: payload.GetContentType(), Header: payload.GetHeader(), After: payload.GetAfter(), Tag: payload.GetTag(),
 		Group: payload.GetGroup(),
 	}
+	if saved := d.Checkpoint(); saved != "" {
+		job.Checkpoint = []byte(saved)
+	}
 	if at := payload.GetSubmittedMillis(); at != 0 {
 		job.Submitted = time.UnixMilli(at).UTC()
 	} else {

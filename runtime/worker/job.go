@@ -2,6 +2,7 @@ package worker
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -34,6 +35,8 @@ type Job struct {
 	// Submitted is when the producer received the job, or the due time of a periodic run. It is zero for a job that
 	// v0.6.0 has accepted.
 	Submitted time.Time
+	// Checkpoint is what an earlier run of the job has last passed to [Save], or nil.
+	Checkpoint json.RawMessage
 }
 
 // Due returns the time for which this run of a periodic entry was due, in UTC. It is zero for other jobs.

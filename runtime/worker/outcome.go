@@ -156,6 +156,10 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 		e.logger.Warn("job got no answer", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		reply, err := withLog(e, workpull.NewUnanswered, r, log)
 		return failed, reply, err
+	case attempt.Moved:
+		e.logger.Info("job moves to another worker", "id", job.MessageID(), "attempt", job.Attempt())
+		reply, err := workpull.NewMoved(job)
+		return interrupted, reply, err
 	case attempt.Broken:
 		e.logger.Warn("job failed in a broken process", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		reply, err := withLog(e, workpull.NewBroken, r, log)

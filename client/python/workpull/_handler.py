@@ -25,6 +25,7 @@ _log.addFilter(mask_record)
 
 _MAX_REASON = 4000  # characters; the agent keeps 1 KiB
 _MAX_CAUSES = 4
+_MAX_CHECKPOINT = 4096  # bytes
 _MAX_SNOOZE = 10**9  # seconds; the agent warns of more than a day
 
 DEAD, SNOOZED, UNAVAILABLE = 422, 429, 503
@@ -80,7 +81,7 @@ class Broken(Exception):
 
 
 class Canceled(BaseException):
-    """Interrupts a plain handler whose job is canceled or has timed out. `except Exception` lets it pass."""
+    """Interrupts a plain handler whose job is canceled, has timed out or moves. `except Exception` lets it pass."""
 
 
 class Undecodable(Dead, ValueError):
@@ -127,6 +128,7 @@ class RunningJob:
     tag: str = ""  # its own tag
     group: str = ""
     submitted: datetime | None = None  # when the producer received the job, or the due time of a periodic run
+    checkpoint: Any = dataclasses.field(default=None, repr=False)  # what this or an earlier run has last saved
 
     def __post_init__(self) -> None:
         self._cancellation = _Cancellation()
@@ -139,6 +141,8 @@ class RunningJob:
         self._task: object = None  # that of an async function
         self._timeout_at = math.inf  # a Unix time
         self._send_progress: Callable[[float, str], None] | None = None
+        self._progress_url = ""
+        self._moved = False  # it goes on at another worker
         self._keep_log: Callable[[str], None] | None = None  # while the attempt runs
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -194,6 +198,22 @@ class RunningJob:
             keep(text)
         with suppress(Exception):  # a broken log must not fail the job
             sys.stderr.write(with_job(text, self) + "\n")
+
+    def save(self, value: object) -> None:
+        """Store the job's position, as JSON of up to 4 KiB. A later run finds it in checkpoint. Call it after each step whose work is durable.
+
+        If the worker's pod should leave, this raises Canceled. The job then goes on elsewhere, and uses no attempt.
+        """
+        text = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
+        if len(text) > _MAX_CHECKPOINT:
+            raise ValueError(f"the checkpoint has more than {_MAX_CHECKPOINT} bytes; wanted a position, or the address of larger state")
+        object.__setattr__(self, "checkpoint", json.loads(text))
+        if self._progress_url:
+            from ._checkpoint import send  # it imports http.client, which most workers do not need
+
+            self._moved |= not send(self._progress_url, text)
+        if self._notice(self._moved):
+            raise Canceled
 
     def set_progress(self, fraction: SupportsFloat, text: str = "") -> None:
         """Report how far the job has come, as a fraction from 0 to 1 and a text of up to 1 KiB.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import json
 from datetime import datetime
 from functools import partial
 from http import HTTPStatus
@@ -70,6 +71,7 @@ class Connection(asyncio.Protocol):
             if not self._answers:  # the agent may not know this server yet
                 self.transport.write(f"HTTP/1.1 102 Processing\r\n{_OFFER}\r\n".encode())
             if "workpull-progress-url" in head.fields:  # an earlier agent would fail the job after 1 MiB of reports
+                job._progress_url = head.fields["workpull-progress-url"]
                 job._send_progress = ProgressBuffer(self._loop, partial(self._inform, b"Workpull-Progress", self._answers)).put
                 self._logging = job, (log := LogBuffer(self._loop, job, partial(self._inform, b"Workpull-Log", self._answers)))
                 job._keep_log = log.put
@@ -178,6 +180,7 @@ class _Head:
             content_type=fields.get("content-type", ""), body=body, last_attempt=fields.get("workpull-last-attempt") == "true",
             after=fields.get("workpull-after", ""), tag=fields.get("workpull-tag", ""), group=fields.get("workpull-group", ""),
             submitted=_time(fields.get("workpull-submitted", "")),
+            checkpoint=json.loads(fields["workpull-checkpoint"]) if "workpull-checkpoint" in fields else None,
             headers={name[len(_PREFIX):]: value for name, value in fields.items() if name.startswith(_PREFIX)},
             trace={name: fields[name] for name in ("traceparent", "tracestate") if name in fields})
         if (timeout_at := fields.get("workpull-timeout-at", "")).isdecimal():

@@ -16,6 +16,7 @@ export declare class ReceivedJob implements RunningJob {
     readonly headers: Record<string, string>;
     readonly trace: RunningJob["trace"];
     [progressKey]?: Pick<ProgressBuffer, "put">;
+    checkpoint?: unknown;
     constructor(fields: Map<string, string>, body: Uint8Array);
     /** It is read from an id such as digest@2027-03-01T01:00:00Z. */
     get due(): Date | undefined;
@@ -26,7 +27,7 @@ export declare class ReceivedJob implements RunningJob {
     /** Whether the function may have stopped early. Nothing shows what it has done with the signal, so having taken it is enough. */
     get disturbed(): boolean;
     get endedUndisturbed(): boolean;
-    /** Whether one of the function's processes was ended while it ran. */
+    /** Whether one of the function's processes was ended while it ran, or the job moves. */
     get lost(): boolean;
     noteLoss(): void;
     /** Whether the end of another job has ended a process that may have worked for this one. */
@@ -41,6 +42,7 @@ export declare class ReceivedJob implements RunningJob {
     set onLog(listener: ((lines: string) => void) | undefined);
     /** Keeps values in the job's log, which are printed elsewhere. */
     keepLog(...values: unknown[]): void;
+    readonly save: (value: unknown) => Promise<void>;
     readonly log: (...values: unknown[]) => void;
     readonly text: () => string;
     readonly json: <T>() => T;

@@ -2,6 +2,7 @@
 // A job that the agent has sent, and what is known of its cancellation.
 Object.defineProperty(exports, "__esModule", { value: true });
 exports.ReceivedJob = exports.abortError = void 0;
+const checkpoint_1 = require("./checkpoint");
 const json_1 = require("./json");
 const log_1 = require("./log");
 const outcomes_1 = require("./outcomes");
@@ -24,6 +25,9 @@ class ReceivedJob {
     headers = Object.create(null); // a header can have the name "constructor"
     trace = {};
     [progress_1.progressKey];
+    checkpoint;
+    #progressUrl;
+    #saved = Promise.resolve(); // keeps the saves in order
     #keepLog;
     #timeoutAt;
     #lost = false;
@@ -43,6 +47,10 @@ class ReceivedJob {
         this.group = fields.get("workpull-group");
         const submitted = fields.get("workpull-submitted");
         this.submitted = submitted === undefined ? undefined : new Date(submitted);
+        const checkpoint = fields.get("workpull-checkpoint");
+        if (checkpoint !== undefined)
+            this.checkpoint = JSON.parse(checkpoint);
+        this.#progressUrl = fields.get("workpull-progress-url");
         this.token = fields.get("workpull-token") ?? "";
         this.contentType = fields.get("content-type") ?? "";
         for (const [name, value] of fields) {
@@ -77,7 +85,7 @@ class ReceivedJob {
     get endedUndisturbed() {
         return this.#disturbedAtEnd === false;
     }
-    /** Whether one of the function's processes was ended while it ran. */
+    /** Whether one of the function's processes was ended while it ran, or the job moves. */
     get lost() {
         return this.#lost;
     }
@@ -108,7 +116,19 @@ class ReceivedJob {
     keepLog(...values) {
         this.#keepLog?.((0, log_1.linesOf)(values));
     }
-    // These three are properties, so that a handler can destructure its job.
+    // These are properties, so that a handler can destructure its job.
+    save = (value) => {
+        const text = (0, checkpoint_1.encodeCheckpoint)(value);
+        this.checkpoint = JSON.parse(text);
+        const saved = this.#saved.then(async () => {
+            if (!this.#progressUrl || (await (0, checkpoint_1.sendCheckpoint)(this.#progressUrl, text)))
+                return;
+            this.noteLoss();
+            throw new DOMException("the job moves to another worker", "AbortError");
+        });
+        this.#saved = saved.catch(() => { }); // a save without an await must not end the process
+        return saved;
+    };
     log = (...values) => {
         const lines = (0, log_1.linesOf)(values);
         this.#keepLog?.(lines);

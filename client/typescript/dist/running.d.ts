@@ -29,6 +29,13 @@ export interface RunningJob {
     readonly signal: AbortSignal;
     /** Prints values to stderr with the job's id. If the attempt fails, the history keeps the last 4 KiB, with secrets masked. */
     log(...values: unknown[]): void;
+    /** What this or an earlier run has last saved, or undefined. */
+    readonly checkpoint?: any;
+    /**
+     * Stores the job's position, as JSON of up to 4 KiB. Await it after each step whose work is durable.
+     * It rejects with an AbortError if the worker's pod should leave. The job then goes on elsewhere, and uses no attempt.
+     */
+    save(value: unknown): Promise<void>;
     /** Decodes the body as UTF-8. For another body it throws Dead. */
     text(): string;
     /** Parses the body as JSON, and does not check the type. For another body it throws Dead. */

@@ -18,11 +18,15 @@ export interface Outcome {
         fraction: number;
         text?: string;
     }[];
+    /** What the job has last saved, if anything. */
+    checkpoint?: unknown;
 }
 export interface RunOptions {
     around?: Hook;
     attempt?: number;
     lastAttempt?: boolean;
+    /** What an earlier run has saved. */
+    checkpoint?: unknown;
     /** Cancels the job. */
     signal?: AbortSignal;
 }

@@ -29,6 +29,7 @@ async function runJob(handler, job, options = {}) {
 }
 async function attempt(handler, stored, options) {
     const [job, { around, signal }] = [received(stored, options), options];
+    job.checkpoint = options.checkpoint;
     const progress = [];
     job[progress_1.progressKey] = { put: (fraction, text) => void progress.push(text ? { fraction, text } : { fraction }) };
     const [run, abort] = [await (0, run_1.runner)(handler, around), () => job.cancel()];
@@ -36,6 +37,8 @@ async function attempt(handler, stored, options) {
     if (signal?.aborted)
         abort();
     const outcome = outcomeOf(await run(job));
+    if (job.checkpoint !== undefined)
+        outcome.checkpoint = job.checkpoint;
     signal?.removeEventListener("abort", abort);
     return progress.length > 0 ? { ...outcome, progress } : outcome;
 }

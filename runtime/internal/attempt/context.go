@@ -5,6 +5,7 @@ package attempt
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime/debug"
@@ -31,6 +32,7 @@ type Context struct {
 	mu     sync.Mutex
 	last   *Result // nil for none
 	closed bool
+	moved  bool // the handler was told so
 }
 
 // Result is what a handler has set.
@@ -41,7 +43,11 @@ type Result struct {
 }
 
 // Reporter takes the progress that a handler reports, whether it is valid or not. Its calls do not overlap.
-type Reporter interface{ Report(job.Progress) }
+type Reporter interface {
+	Report(job.Progress)
+	// Save takes a checkpoint, and reports whether the job should move.
+	Save(value []byte) (move bool, _ error)
+}
 
 // InvalidProgress is the message with which a Reporter logs an invalid report.
 const InvalidProgress = "the handler's report of progress is ignored"
@@ -71,7 +77,7 @@ func (c *Context) Value(k any) any {
 }
 
 // Call runs the handler of a job's attempt, and returns its result, which may be nil.
-// A panic is logged and becomes an error.
+// A panic is logged and becomes an error. The error is ErrMoved for a run that was told to move.
 func (c *Context) Call(logger *slog.Logger, secrets mask.Secrets, id string, attempt int, handler func() error) (result *Result, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -79,7 +85,10 @@ func (c *Context) Call(logger *slog.Logger, secrets mask.Secrets, id string, att
 			fmt.Fprintf(c.Log, "panic: %v\n%s", cause, debug.Stack())
 			logger.Error("handler panicked", "id", id, "attempt", attempt, "panic", secrets.Text(fmt.Sprint(cause)), "stack", string(debug.Stack()))
 		}
-		result = c.close()
+		var moved bool
+		if result, moved = c.close(); moved {
+			result, err = nil, ErrMoved
+		}
 	}()
 	return nil, handler()
 }
@@ -117,10 +126,27 @@ func (c *Context) SetProgress(p job.Progress) {
 	}
 }
 
+// ErrMoved tells a handler that its job goes on at another worker.
+var ErrMoved = errors.New("the job moves to another worker, because this one should leave")
+
+// Save passes a checkpoint on, unless the handler has returned.
+func (c *Context) Save(value []byte) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed {
+		return nil
+	}
+	move, err := c.Progress.Save(value)
+	if c.moved = c.moved || move; c.moved {
+		return ErrMoved
+	}
+	return err
+}
+
 // close returns the last result. It releases that and the Reporter, because a handler may keep its context.
-func (c *Context) close() (last *Result) {
+func (c *Context) close() (last *Result, moved bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last, c.last, c.Progress, c.closed = c.last, nil, nil, true
-	return last
+	return last, c.moved
 }

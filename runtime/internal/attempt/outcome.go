@@ -14,6 +14,7 @@ const (
 	Unavailable = "unavailable"
 	Unanswered  = "unanswered"
 	Broken      = "broken"
+	Moved       = "moved"
 	Canceled    = "canceled"
 	TimedOut    = "timed out"
 	Interrupted = "interrupted"
@@ -46,6 +47,8 @@ func OutcomeOf(err error, s Stops) Outcome {
 	outcome := Outcome{Name: Failed}
 	if chosen, ok := errors.AsType[choice](err); ok {
 		outcome = chosen.Outcome()
+	} else if errors.Is(err, ErrMoved) {
+		outcome.Name = Moved
 	}
 	switch {
 	case s.Canceled:

@@ -27,6 +27,7 @@ const (
 	Unavailable Outcome = attempt.Unavailable // [worker.Unavailable]
 	Unanswered  Outcome = attempt.Unanswered  // [worker.Unanswered]
 	Broken      Outcome = attempt.Broken      // [worker.Broken]
+	Moved       Outcome = attempt.Moved       // [worker.ErrMoved]
 )
 
 // The outcomes of a handler that returns an error after its context has ended.
@@ -52,6 +53,8 @@ type Report struct {
 	ResultErr error
 	// Progress is the last valid report of [worker.SetProgress], as clients would see it, or zero.
 	Progress job.Progress
+	// Checkpoint is what the handler has last passed to [worker.Save], as JSON, or "".
+	Checkpoint string
 	// Log is the end of what the handler has written to [worker.Log], or through a [worker.LogHandler].
 	Log string
 }
@@ -61,6 +64,24 @@ type lastProgress struct {
 	id     string
 	value  job.Progress
 	warned bool
+
+	checkpoint string
+	draining   <-chan struct{}
+}
+
+// Save implements [attempt.Reporter].
+func (l *lastProgress) Save(value []byte) (move bool, _ error) {
+	line, err := job.CompactCheckpoint(value)
+	if err != nil {
+		return false, err
+	}
+	l.checkpoint = line
+	select {
+	case <-l.draining:
+		return true, nil
+	default:
+		return false, nil
+	}
 }
 
 // Report implements [attempt.Reporter].
@@ -95,7 +116,7 @@ func WithTrace(parent, state string) Option {
 	return func(o *options) { o.call.TraceParent, o.call.TraceState = parent, state }
 }
 
-// WithDraining sets the channel of [worker.Draining]. Close it to begin a drain.
+// WithDraining sets the channel of [worker.Draining]. Close it to begin a drain, in which [worker.Save] moves the job.
 func WithDraining(draining <-chan struct{}) Option {
 	return func(o *options) { o.call.Draining = draining }
 }
@@ -113,7 +134,7 @@ func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Opti
 	for _, option := range opts {
 		option(&o)
 	}
-	progress := &lastProgress{id: j.ID}
+	progress := &lastProgress{id: j.ID, draining: o.call.Draining}
 	o.call.Progress, o.call.Attempt, o.call.Log = progress, j.Attempt, new(attempt.Log)
 	o.call.Job.ID, o.call.Job.Tag, o.call.Job.After = j.ID, j.Tag, j.After
 	result, err := o.call.Call(slog.Default(), nil, j.ID, j.Attempt, func() error { return handler(&o.call, &j) })
@@ -124,7 +145,7 @@ func Run(ctx context.Context, handler worker.Handler, j worker.Job, opts ...Opti
 		Canceled:    errors.Is(context.Cause(ctx), worker.ErrCanceled),
 		Deadline:    deadline,
 	})
-	report := Report{Outcome: Outcome(outcome.Name), Err: err, After: outcome.After, Progress: progress.value.Clean(), Log: string(o.call.Log.Close())}
+	report := Report{Outcome: Outcome(outcome.Name), Err: err, After: outcome.After, Progress: progress.value.Clean(), Checkpoint: progress.checkpoint, Log: string(o.call.Log.Close())}
 	if err == nil && result != nil {
 		report.Result, report.ResultErr = result.Result, result.Err
 	}

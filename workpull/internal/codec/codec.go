@@ -69,6 +69,7 @@ func EncodeRegisterAck(e *core.Effect) *wire.RegisterAck {
 	return &wire.RegisterAck{
 		Session: e.Session, Binding: e.Binding, Confirmed: e.Confirmed, Nonce: e.Nonce, LeaseNanos: int64(e.Lease), Retired: e.Retired,
 		Epoch: e.Epoch, Adopted: encodeHeld(e.Adopted), Announces: e.Announces, StalledNanos: int64(e.Stalled), Stored: e.Stored,
+		Checkpoints: e.Checkpoints,
 	}
 }
 
@@ -79,7 +80,7 @@ func DecodeRegisterAck(m *wire.RegisterAck) (core.Grant, bool) {
 	return core.Grant{
 		Confirmed: confirmed, Nonce: m.GetNonce(), Lease: DecodeLease(m), Retired: m.GetRetired(),
 		Epoch: m.GetEpoch(), Adopted: decodeHeld(m.GetAdopted()), Announces: m.GetAnnounces(), Stalled: decodeAge(m.GetStalledNanos()),
-		Stored: m.GetStored(),
+		Stored: m.GetStored(), Checkpoints: m.GetCheckpoints(),
 	}, ok
 }
 
@@ -130,12 +131,15 @@ func decodeException(m *wire.Exception) (x core.Exception, known bool) {
 	kind, known := exceptionKinds[m.GetKind()]
 	return core.Exception{
 		Sequence: m.GetSequence(), Kind: kind, Reason: Cut(m.GetReason()), Log: CutLog(m.GetLog()), After: time.Duration(m.GetAfterNanos()), Unanswered: m.GetUnanswered(),
-		Broken: m.GetBroken() && m.GetUnanswered(),
+		Broken: m.GetBroken() && m.GetUnanswered(), Moved: m.GetMoved() && kind == core.Snoozed, Checkpoint: decodeCheckpoint(m.GetCheckpoint()),
 	}, known
 }
 
 func encodeException(x core.Exception) *wire.Exception {
-	return &wire.Exception{Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, Log: x.Log, AfterNanos: int64(x.After), Unanswered: x.Unanswered, Broken: x.Broken}
+	return &wire.Exception{
+		Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, Log: x.Log, AfterNanos: int64(x.After),
+		Unanswered: x.Unanswered, Broken: x.Broken, Moved: x.Moved, Checkpoint: x.Checkpoint,
+	}
 }
 
 // DecodeControl drops a message of an unknown kind, or with ranges or results that
@@ -149,7 +153,7 @@ func DecodeControl(m *wire.Control) (*core.Control, bool) {
 		Session: m.GetSession(), Binding: m.GetBinding(), Nonce: m.GetNonce(), Number: m.GetControl(),
 		Kind: kind, Confirmed: m.GetConfirmed(), RequestedUpTo: m.GetRequestedUpTo(),
 		ViaTimeout: m.GetViaTimeout(), KeepUpTo: m.GetKeepUpTo(), Started: m.GetStarted(), Announce: m.GetAnnounce(), Occupied: m.GetOccupied(),
-		Progress: decodeProgress(m.GetProgress()),
+		Progress: decodeProgress(m.GetProgress()), Checkpoint: decodeCheckpoint(m.GetCheckpoint()),
 	}
 	last := uint64(0)
 	for _, r := range m.GetReceived() {
@@ -176,7 +180,7 @@ func EncodeControl(c *core.Control) *wire.Control {
 		Session: c.Session, Binding: c.Binding, Nonce: c.Nonce, Control: c.Number,
 		Kind: wireKinds[c.Kind], Confirmed: c.Confirmed, RequestedUpTo: c.RequestedUpTo,
 		ViaTimeout: c.ViaTimeout, KeepUpTo: c.KeepUpTo, Started: c.Started, Announce: c.Announce, Occupied: c.Occupied,
-		Results: encodeResults(c.Results), Progress: encodeProgress(c.Progress),
+		Results: encodeResults(c.Results), Progress: encodeProgress(c.Progress), Checkpoint: c.Checkpoint,
 	}
 	for _, r := range c.Received {
 		m.Received = append(m.Received, &wire.Range{First: r.First, Last: r.Last})
@@ -192,7 +196,7 @@ func EncodeJob(d *core.Delivery) *wire.Job {
 	return &wire.Job{
 		Sequence: d.Sequence, MessageId: d.ID, Attempt: d.Attempt, Token: d.Token, Skip: d.Skip, Announce: d.Announce, Epoch: d.Epoch, StoreSequence: d.StoreSequence,
 		TypeUrl: d.Payload.TypeURL, Payload: d.Payload.Value, TimeoutNanos: int64(d.Timeout), ResultLimit: uint32(d.ResultLimit), Revision: int64(d.Revision),
-		Last: d.Last, Unstored: d.Unstored,
+		Last: d.Last, Unstored: d.Unstored, Checkpoint: d.Checkpoint,
 	}
 }
 
@@ -211,7 +215,7 @@ func DecodeBatch(m *wire.Batch) ([]*core.Delivery, bool) {
 			Sequence: j.GetSequence(), ID: j.GetMessageId(), Attempt: j.GetAttempt(), Token: j.GetToken(), Skip: j.GetSkip(), Announce: j.GetAnnounce(),
 			Epoch: j.GetEpoch(), StoreSequence: j.GetStoreSequence(), Timeout: min(max(0, time.Duration(j.GetTimeoutNanos())), job.MaxTimeout),
 			Payload: core.Payload{TypeURL: j.GetTypeUrl(), Value: j.GetPayload()}, ResultLimit: int(min(j.GetResultLimit(), job.MaxResultBytes)),
-			Revision: core.Revision(j.GetRevision()), Last: j.GetLast(), Unstored: min(j.GetUnstored(), j.GetSequence()),
+			Revision: core.Revision(j.GetRevision()), Last: j.GetLast(), Unstored: min(j.GetUnstored(), j.GetSequence()), Checkpoint: j.GetCheckpoint(),
 		}
 		jobs[i] = &values[i]
 	}

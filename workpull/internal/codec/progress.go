@@ -21,3 +21,11 @@ func decodeProgress(m *wire.Progress) *job.Progress {
 	}
 	return new(p.Clean())
 }
+
+// decodeCheckpoint drops one that no worker can have accepted. Escapes can make a checkpoint longer than it was given.
+func decodeCheckpoint(value string) string {
+	if len(value) > 6*job.MaxCheckpointBytes {
+		return ""
+	}
+	return value
+}

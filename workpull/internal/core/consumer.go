@@ -41,7 +41,8 @@ type Consumer struct {
 	binding   uint64
 	lease     time.Duration
 
-	announces bool // the producer's successors announce themselves
+	checkpoints bool // the producer keeps them
+	announces   bool // the producer's successors announce themselves
 
 	heard, sent              bool // a message was received, or was sent, since the last tick
 	silent                   int  // ticks in a row without a message from the producer
@@ -75,6 +76,7 @@ type Consumer struct {
 	done     uint64        // jobs that the worker has finished
 
 	retiredBy uint64 // the session that last said that this worker is retired
+	retiredAt time.Duration
 	draining  bool
 	pausing   bool   // the drain is a pause
 	drainSent uint64 // control number of the last Drain

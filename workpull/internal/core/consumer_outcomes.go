@@ -43,12 +43,12 @@ func (r *running) outcome(now time.Duration, declined *Exception, result *Result
 	}
 }
 
-// longReason returns the bytes of a reason and a log that can be shortened, or 0.
+// longReason returns the bytes of a reason, a log and a checkpoint that can be shortened, or 0.
 func (o *outcome) longReason() int {
-	if o.Declined == nil || len(o.Declined.Reason) <= shortReason+len("…") && o.Declined.Log == "" {
+	if o.Declined == nil || len(o.Declined.Reason) <= shortReason+len("…") && o.Declined.Log == "" && o.Declined.Checkpoint == "" {
 		return 0
 	}
-	return len(o.Declined.Reason) + len(o.Declined.Log)
+	return len(o.Declined.Reason) + len(o.Declined.Log) + len(o.Declined.Checkpoint)
 }
 
 // Outcomes returns how many outcomes a worker with the given window remembers. That is two windows, and at least
@@ -110,7 +110,7 @@ func (o *outcomes) shortenReason() {
 	x := &o.list[o.reasons.places[0]]
 	o.reasons.removeOldest(x.longReason())
 	x.Declined = new(*x.Declined)
-	x.Declined.Reason, x.Declined.Log = ShortReason(x.Declined.Reason), ""
+	x.Declined.Reason, x.Declined.Log, x.Declined.Checkpoint = ShortReason(x.Declined.Reason), "", ""
 }
 
 // keepResults forgets the oldest results for as long as the later ones exceed a size in bytes.

@@ -9,26 +9,35 @@ import (
 // The progress that a handler reports travels in control messages, and is about the sequence that such a
 // message names as started. No queue stores it, and the producer does not acknowledge it. The worker repeats
 // it in the message that follows each answer to a registration. That makes up for a lost message, and
-// informs a producer that has adopted the job.
+// informs a producer that has adopted the job. A checkpoint travels in the same way.
 
 // ProgressInterval is the least time between two control messages of a binding that carry progress. It is also
 // how long a job must have run before its progress is sent.
 const ProgressInterval = time.Second
 
+// Report is what a handler says while its job runs.
+type Report struct {
+	Progress   *job.Progress // or nil; messages share it, so it is never changed
+	Checkpoint string        // or ""
+}
+
 // progressSender holds the progress of a worker's running job. It lets at most one control message of a
 // binding carry that in each ProgressInterval. It is a part of the running job, so the next job has none.
 type progressSender struct {
-	latest   *job.Progress // nil until the handler reports; messages share it, so it is never changed
+	latest   Report
 	unsent   bool
 	binding  uint64 // to which it was sent last
 	sentAt   time.Duration
-	outgoing *job.Progress // for the next control message
+	outgoing Report // for the next control message
 }
 
-// set replaces the latest value, unless that is the same.
-func (s *progressSender) set(p job.Progress) {
-	if s.latest == nil || *s.latest != p {
-		s.latest, s.unsent = &p, true
+// set takes those parts of a report that are there and differ.
+func (s *progressSender) set(r Report) {
+	if p := s.latest.Progress; r.Progress != nil && (p == nil || *p != *r.Progress) {
+		s.latest.Progress, s.unsent = r.Progress, true
+	}
+	if r.Checkpoint != "" && r.Checkpoint != s.latest.Checkpoint {
+		s.latest.Checkpoint, s.unsent = r.Checkpoint, true
 	}
 }
 
@@ -46,11 +55,13 @@ func (s *progressSender) send(now time.Duration, binding uint64) {
 }
 
 // addTo adds the value to a control message, if that is the first one since send.
-func (s *progressSender) addTo(m *Control) { m.Progress, s.outgoing = s.outgoing, nil }
+func (s *progressSender) addTo(m *Control) {
+	m.Progress, m.Checkpoint, s.outgoing = s.outgoing.Progress, s.outgoing.Checkpoint, Report{}
+}
 
 // Progress sends the progress of the delivery that the worker actor has, and ignores that of any other. If it is
 // too early to send, Progress returns the time after which the caller must call again with the latest value.
-func (c *Consumer) Progress(now time.Duration, session, binding, sequence uint64, p job.Progress) (wait time.Duration) {
+func (c *Consumer) Progress(now time.Duration, session, binding, sequence uint64, p Report) (wait time.Duration) {
 	r := c.running
 	if r == nil || r.announced != 0 || r.session != session || r.binding != binding || r.delivery.Sequence != sequence {
 		return 0
@@ -68,7 +79,7 @@ func (c *Consumer) Progress(now time.Duration, session, binding, sequence uint64
 // repeatProgress lets the next control message carry the running job's progress again, unless it is too early.
 // The caller sends that message at once.
 func (c *Consumer) repeatProgress(now time.Duration) {
-	if c.holds() && c.running.progress.latest != nil && c.progressWait(now) == 0 {
+	if c.holds() && c.running.progress.latest != (Report{}) && c.progressWait(now) == 0 {
 		c.running.progress.send(now, c.binding)
 	}
 }

@@ -166,6 +166,9 @@ func (c *Consumer) RegisterAck(now time.Duration, from Peer, session, binding ui
 	}
 	c.hear(now)
 	c.results.registered(g)
+	if c.checkpoints = g.Checkpoints; c.retiredBy == 0 {
+		c.retiredAt = now
+	}
 	c.lease, c.retiredBy, c.stalled, c.stored = g.Lease, 0, g.Stalled, max(c.stored, g.Stored)
 	if g.Retired {
 		c.retiredBy = session

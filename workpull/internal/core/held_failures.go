@@ -13,14 +13,14 @@ func (j *Job) FailuresPaged() bool { return j.readRuns().paged }
 func (f *Failure) Amends() bool { return f.Worker == "" }
 
 // pageFailures frees the failures of a job whose progress the queue has. A dead job gives up its whole run history,
-// unless a worker may still confirm it. It then takes no more memory than a job that has never run.
+// unless it has a checkpoint or a worker may still confirm it. It then takes no more memory than a job that has never run.
 func (held *heldJobs) pageFailures(j *Job) {
 	t := j.runs
 	if t == nil || ends&(1<<j.state) != 0 || len(t.failures) == 0 && !t.paged {
 		return
 	}
 	t.failures, t.paged = nil, true
-	if j.state != jobDead || len(t.openAttempts) > 0 {
+	if j.state != jobDead || len(t.openAttempts) > 0 || t.checkpoint != "" {
 		held.memory.recount(t, j.state)
 		return
 	}

@@ -64,7 +64,7 @@ func (m *memoryEstimate) recount(t *runHistory, to jobState) {
 	m.failures -= int(t.countedFailed)
 	if t.countedBytes, t.countedFailed = 0, 0; to != jobFinished {
 		t.countedFailed = int32(t.bytesOfFailures())
-		t.countedBytes = historyBytes + podFailureBytes*(len(t.podFailures)+len(t.openAttempts)) + int(t.countedFailed)
+		t.countedBytes = historyBytes + podFailureBytes*(len(t.podFailures)+len(t.openAttempts)) + int(t.countedFailed) + len(t.checkpoint)
 	}
 	m.failures += int(t.countedFailed)
 	m.bytes += t.countedBytes

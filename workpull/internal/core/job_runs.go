@@ -38,6 +38,8 @@ type runHistory struct {
 	failedIn       uint32        // the latest series of its kind that has counted it, or 0
 	outage         outageMark
 	crash          crashMark
+	checkpoint     string
+	savedBy        uint64 // the token of the run that has saved it in this session, or 0
 	canary         canary.Mark
 	countedBytes   int // its share of the memoryEstimate
 }
@@ -126,13 +128,16 @@ func (j *Job) progress() *Progress {
 	if t.withheld { // a new producer knows no streak, so it must not wait
 		t.due = t.outage.last
 	}
+	if j.state >= jobEnding || j.canceled {
+		t.checkpoint = ""
+	}
 	return &Progress{
 		Attempt: j.Attempt, Interruptions: t.interruptions, Deaths: t.deaths,
 		Failures: append([]Failure(nil), t.failures...), Due: t.due, Revision: t.revision,
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
 		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged || t.pagedAtEnd, ReplacedBy: j.successor(),
-		Erased: t.erased,
+		Erased: t.erased, Checkpoint: t.checkpoint,
 	}
 }
 

@@ -121,7 +121,7 @@ func TestProgressKeepsALongJobFromBeingOverdue(t *testing.T) {
 	w.every(40*time.Second, func() {
 		fraction += step
 		for i, c := range w.c {
-			c.Progress(w.now, c.running.session, c.running.binding, c.running.delivery.Sequence, job.Progress{Fraction: fraction})
+			c.Progress(w.now, c.running.session, c.running.binding, c.running.delivery.Sequence, Report{Progress: &job.Progress{Fraction: fraction}})
 			w.settleWorker(i)
 		}
 	})

@@ -85,6 +85,8 @@ type Grant struct {
 	Stalled time.Duration
 	// Stored is the sequence up to which the queue has every outcome of the binding.
 	Stored uint64
+	// Checkpoints is set by a producer that keeps them.
+	Checkpoints bool
 }
 
 // ControlKind is the kind of a Control message.
@@ -131,6 +133,8 @@ type Control struct {
 	Results []SequenceResult
 	// Progress is the handler's latest report for the sequence Started, or nil. It must not be changed.
 	Progress *job.Progress
+	// Checkpoint is what the handler has last saved for that sequence, or "".
+	Checkpoint string
 }
 
 // Range is the closed interval [First, Last] of sequences.
@@ -163,6 +167,10 @@ type Exception struct {
 	Unanswered bool
 	// Broken is set with Unanswered if that process lives, but must be restarted.
 	Broken bool
+	// Moved is set in a snooze if the job leaves at a checkpoint, and should go on at once.
+	Moved bool
+	// Checkpoint is what the run has last saved, or "".
+	Checkpoint string
 }
 
 // Delivery is a dispatched job as a consumer controller receives it. Several goroutines may read one value.
@@ -176,6 +184,8 @@ type Delivery struct {
 	StoreSequence uint64
 	Revision      Revision
 	Payload       Payload
+	// Checkpoint is what an earlier run has saved, or "".
+	Checkpoint string
 	// Timeout bounds the attempt; 0 is none.
 	Timeout time.Duration
 	// ResultLimit bounds the body of the result, in bytes. With 0, the producer keeps no result.

@@ -36,6 +36,9 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	b.noteOldest(nil)
 	p.noteStarted(now, b, min(m.Started, b.dispatched))
 	b.reported.note(now, b.job(m.Started), b.startedAt, m.Progress)
+	if j := b.job(m.Started); j != nil && p.keepCheckpoint(j, j.token, m.Checkpoint) {
+		b.reported.noteLife(now, j, b.startedAt)
+	}
 	w.endStartedRecalls(b, max(m.Started, m.Confirmed))
 	switch m.Kind {
 	case Request:
@@ -78,6 +81,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		if j != nil && x.Kind != Recalled {
 			run = p.describeRun(now, b, j)
 			p.noteOutcome(now, b, j, nil)
+			p.keepCheckpoint(j, j.token, x.Checkpoint)
 			if took := b.ranFor(now, j); took > 0 {
 				p.lanes.of(j).measure(took)
 			}
@@ -90,6 +94,9 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		case x.Kind == Recalled:
 			p.totalsOf(j).count(jobsRecalled)
 			p.requeueRecalled(now, b, x.Sequence, j)
+		case x.Moved:
+			run.Reason = movedReason
+			p.requeueMoved(now, j)
 		case x.Kind == Snoozed:
 			p.lanes.of(j).countDeclined()
 			if m.Kind == Drain { // an unavailable handler also pauses its worker

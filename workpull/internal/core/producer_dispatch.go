@@ -178,7 +178,7 @@ func (p *Producer) send(b *binding, j *Job) {
 	e.Sequence, e.Delivery = j.sequence, &Delivery{
 		Sequence: j.sequence, ID: j.ID, Attempt: j.Attempt, Token: j.token, Epoch: p.lastingEpoch(), StoreSequence: j.StoreSequence,
 		Revision: j.Revision(), Payload: j.Body(), Announce: j.isolated, Timeout: p.cfgOf(j).timeout(j), ResultLimit: p.cfg.Results.MaxBytes,
-		Last: p.cfgOf(j).lastAttempt(j), Unstored: j.sequence - b.storedUpTo(),
+		Last: p.cfgOf(j).lastAttempt(j), Unstored: j.sequence - b.storedUpTo(), Checkpoint: j.Checkpoint(),
 	}
 	p.workers.beginSend(b, j)
 }

@@ -61,8 +61,13 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 	p.backlogOf(j).remove(j)
 	p.catchUp(j, &o.HeldAttempt)
 	run := p.describeRun(o.Ended, b, j)
+	if o.Session == p.session {
+		p.keepCheckpoint(j, o.Token, x.Checkpoint)
+	} else {
+		p.keepCheckpoint(j, 0, x.Checkpoint)
+	}
 	switch x.Kind {
-	case Snoozed:
+	case Snoozed: // a move too, which then waits for a second
 		p.snooze(o.Ended, j, x.After)
 	case Dead:
 		p.totalsOf(j).count(jobsRejected)

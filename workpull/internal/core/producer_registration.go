@@ -35,7 +35,7 @@ func (p *Producer) acknowledge(b *binding) {
 	}
 	p.workers.send(RegisterAck, b).Grant = &Grant{
 		Confirmed: b.confirmed, Nonce: b.reg.Nonce, Lease: p.cfg.Lease, Retired: b.retired, Epoch: p.lastingEpoch(),
-		Adopted: adopted, Announces: p.cfg.Announces, Stalled: p.storage.outcomeWait(p.lastTick), Stored: b.storedUpTo(),
+		Adopted: adopted, Announces: p.cfg.Announces, Stalled: p.storage.outcomeWait(p.lastTick), Stored: b.storedUpTo(), Checkpoints: true,
 	}
 }
 

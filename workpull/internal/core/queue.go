@@ -59,6 +59,8 @@ type Progress struct {
 	Snoozed bool
 	// Canceled is set with Dropped if the job was canceled.
 	Canceled bool
+	// Checkpoint is what its handler has last saved, or "".
+	Checkpoint string
 	// Erased is set if its record keeps only its id and its end.
 	Erased bool
 	// ReplacedBy is the id of the later job with its unique key for which it was canceled, or "".

@@ -26,7 +26,7 @@ func describeProgress(p *job.Progress) string {
 // progress reports for a sequence, and returns a line if the report must be repeated later.
 func (s *consumerScript) progress(a args) string {
 	sequence, _ := strconv.ParseUint(a.first(), 10, 64)
-	if wait := s.c.Progress(s.now, a.num("session", s.handedSession), a.num("binding", s.handedBind), sequence, *a.percent()); wait > 0 {
+	if wait := s.c.Progress(s.now, a.num("session", s.handedSession), a.num("binding", s.handedBind), sequence, Report{Progress: a.percent()}); wait > 0 {
 		return fmt.Sprintf("wait %v\n", wait)
 	}
 	return ""

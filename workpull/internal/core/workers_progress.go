@@ -11,6 +11,7 @@ import (
 type reportedProgress struct {
 	token      uint64 // of that dispatch; tokens count from 1
 	value      job.Progress
+	hasValue   bool // otherwise the run has only saved checkpoints
 	changedAt  time.Duration
 	longestGap time.Duration // between two changes, or from the job's start to the first
 }
@@ -18,11 +19,18 @@ type reportedProgress struct {
 // note keeps the progress of a dispatched job. The job is nil if it has left the binding. A worker repeats its latest
 // value, so only a different one is a sign of life.
 func (r *reportedProgress) note(now time.Duration, j *Job, started time.Duration, p *job.Progress) {
-	if j == nil || p == nil || r.token == j.token && r.value == *p {
+	if j == nil || p == nil || r.token == j.token && r.hasValue && r.value == *p {
 		return
 	}
+	r.noteLife(now, j, started)
+	r.value, r.hasValue = *p, true
+}
+
+// noteLife notes that a dispatched job has got on.
+func (r *reportedProgress) noteLife(now time.Duration, j *Job, started time.Duration) {
 	silent, longestGap := r.silence(now, j, started)
-	*r = reportedProgress{token: j.token, value: *p, changedAt: now, longestGap: max(silent, longestGap)}
+	r.hasValue = r.hasValue && r.token == j.token
+	r.token, r.changedAt, r.longestGap = j.token, now, max(silent, longestGap)
 }
 
 // silence returns how long a running job has gone without progress, and the longest such time before.
@@ -35,7 +43,7 @@ func (r *reportedProgress) silence(now time.Duration, j *Job, started time.Durat
 
 // of returns a copy of a dispatched job's progress, or nil.
 func (r *reportedProgress) of(j *Job) *job.Progress {
-	if r.token != j.token {
+	if r.token != j.token || !r.hasValue {
 		return nil
 	}
 	return new(r.value)

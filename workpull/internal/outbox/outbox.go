@@ -112,7 +112,7 @@ func (o *Outbox) Message(binding uint64, message proto.Message) {
 // jobSize is an upper bound of the job's encoded size but for field headers,
 // which the limit leaves room for.
 func jobSize(job *wire.Job) int {
-	return len(job.Payload) + len(job.TypeUrl) + len(job.MessageId) + 32
+	return len(job.Payload) + len(job.TypeUrl) + len(job.MessageId) + len(job.Checkpoint) + 32
 }
 
 func (o *Outbox) put(i item) {

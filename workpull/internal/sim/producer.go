@@ -76,6 +76,7 @@ type job struct {
 	verdicts     verdicts
 	skipped      bool // a charge was restored without its failure
 	backoff      backoff
+	saved        savedRun
 	notBefore    time.Duration // the end of its snooze, or of its backoff after a load
 	deadAfter    int           // its expected charges if a worker has just made it dead, else 0
 	doneAt       time.Duration // when it was done, and the session in which it was

@@ -17,13 +17,17 @@ func attemptName(id string, epoch, token uint64) string {
 func (w *World) reportProgress(v *process) {
 	if d := &v.running; w.opt.Seed%6 == 5 && d.ID != "" {
 		p := described.Progress{Fraction: 1 / (1 + w.now.Seconds()), Text: attemptName(d.ID, d.Epoch, d.Token)}
-		v.consumer.Progress(w.now, v.session, v.binding, d.Sequence, p)
+		r := core.Report{Progress: &p}
+		if w.opt.Seed%12 == 11 {
+			r.Checkpoint = p.Text
+		}
+		v.consumer.Progress(w.now, v.session, v.binding, d.Sequence, r)
 	}
 }
 
 // judgeProgress checks that the progress which the producer shows for a job is that of its current attempt.
 func (w *World) judgeProgress(j *job, s *core.Explanation) {
-	if s.State != core.StateRunning {
+	if w.judgeCheckpoint(j); s.State != core.StateRunning {
 		return
 	}
 	shown := w.core.Describe(w.core.Job(j.id)).Progress
@@ -41,3 +45,24 @@ func (w *World) judgeProgress(j *job, s *core.Explanation) {
 		w.fail("progress belongs to the current attempt", "%s shows the progress of %s", want, shown.Text)
 	}
 }
+
+// judgeCheckpoint checks that a job has only checkpoints of its own, and that none of an earlier run follows that of a later one.
+func (w *World) judgeCheckpoint(j *job) {
+	held := w.core.Job(j.id)
+	if held == nil || held.Checkpoint() == "" {
+		return
+	}
+	w.Seen[Checkpoints]++
+	var epoch, token uint64
+	if _, err := fmt.Sscanf(held.Checkpoint(), j.id+"@%d.%d", &epoch, &token); err != nil {
+		w.fail("a checkpoint is fenced", "%s has the checkpoint %s", j.id, held.Checkpoint())
+	}
+	saved := savedRun{w.session, epoch, token}
+	if last := j.saved; last.session == saved.session && (epoch < last.epoch || epoch == last.epoch && token < last.token) {
+		w.fail("a checkpoint is fenced", "%s goes back from %+v to %+v", j.id, last, saved)
+	}
+	j.saved = saved
+}
+
+// savedRun names the run whose checkpoint a session has had last.
+type savedRun struct{ session, epoch, token uint64 }

@@ -78,6 +78,7 @@ const (
 	PausedWorkers
 	Unanswered
 	Culprit
+	Checkpoints
 	KilledWhileDraining
 	RedrivenDelayed
 	KnownFromHistory
@@ -149,7 +150,7 @@ var sightTable = [sights]struct {
 	LookUps: {"look-up", 10_000}, FailedLookUps: {"failed look-up", 2_000},
 
 	RetriedElsewhere: {"retried at another pod", 3_000}, RetriedAtSamePod: {"retried at the same pod", 20}, PausedWorkers: {"paused worker", 100},
-	Unanswered: {"unanswered", 400}, Culprit: {"culprit", 10}, KilledWhileDraining: {"killed while draining", 150},
+	Unanswered: {"unanswered", 400}, Culprit: {"culprit", 10}, Checkpoints: {"checkpoint", 10}, KilledWhileDraining: {"killed while draining", 150},
 
 	RedrivenDelayed: {"redriven while delayed", 700}, KnownFromHistory: {"known from an earlier session", 20}, AtLimit: {"at the limit", 20_000},
 	Listed: {"listed", 100_000}, ListsContinued: {"list continued in another session", 700},

@@ -419,7 +419,9 @@ type RegisterAck struct {
 	// its outcomes for that much longer.
 	StalledNanos int64 `protobuf:"varint,11,opt,name=stalled_nanos,json=stalledNanos,proto3" json:"stalled_nanos,omitempty"`
 	// The queue has every outcome of the binding up to this sequence. The worker repeats none of them.
-	Stored        uint64 `protobuf:"varint,12,opt,name=stored,proto3" json:"stored,omitempty"`
+	Stored uint64 `protobuf:"varint,12,opt,name=stored,proto3" json:"stored,omitempty"`
+	// The producer keeps checkpoints, so a job may move.
+	Checkpoints   bool `protobuf:"varint,13,opt,name=checkpoints,proto3" json:"checkpoints,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -531,6 +533,13 @@ func (x *RegisterAck) GetStored() uint64 {
 	return 0
 }
 
+func (x *RegisterAck) GetCheckpoints() bool {
+	if x != nil {
+		return x.Checkpoints
+	}
+	return false
+}
+
 // Range is the closed interval of sequences [first, last].
 type Range struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -598,7 +607,11 @@ type Exception struct {
 	// The end of a failed run's output, in at most 4 KiB.
 	Log string `protobuf:"bytes,6,opt,name=log,proto3" json:"log,omitempty"`
 	// With unanswered: that process lives, but must be restarted.
-	Broken        bool `protobuf:"varint,7,opt,name=broken,proto3" json:"broken,omitempty"`
+	Broken bool `protobuf:"varint,7,opt,name=broken,proto3" json:"broken,omitempty"`
+	// With KIND_SNOOZED: the job leaves at a checkpoint, and should go on at once.
+	Moved bool `protobuf:"varint,8,opt,name=moved,proto3" json:"moved,omitempty"`
+	// The JSON that the run has last saved, in at most 4 KiB.
+	Checkpoint    string `protobuf:"bytes,9,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -680,6 +693,20 @@ func (x *Exception) GetBroken() bool {
 		return x.Broken
 	}
 	return false
+}
+
+func (x *Exception) GetMoved() bool {
+	if x != nil {
+		return x.Moved
+	}
+	return false
+}
+
+func (x *Exception) GetCheckpoint() string {
+	if x != nil {
+		return x.Checkpoint
+	}
+	return ""
 }
 
 // Result is what a handler returned, or why that is missing. Queues store this
@@ -793,7 +820,9 @@ type Control struct {
 	Results []*Result `protobuf:"bytes,15,rep,name=results,proto3" json:"results,omitempty"`
 	// That of the sequence in started. Without it, the producer keeps the last one. An older
 	// producer ignores this field.
-	Progress      *Progress `protobuf:"bytes,16,opt,name=progress,proto3" json:"progress,omitempty"`
+	Progress *Progress `protobuf:"bytes,16,opt,name=progress,proto3" json:"progress,omitempty"`
+	// Like progress, for the JSON that the handler has last saved.
+	Checkpoint    string `protobuf:"bytes,17,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -940,6 +969,13 @@ func (x *Control) GetProgress() *Progress {
 	return nil
 }
 
+func (x *Control) GetCheckpoint() string {
+	if x != nil {
+		return x.Checkpoint
+	}
+	return ""
+}
+
 // Progress is how far a running job has come, as its handler has reported it.
 type Progress struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1084,7 +1120,9 @@ type Job struct {
 	// The job has no attempt left after this one.
 	Last bool `protobuf:"varint,14,opt,name=last,proto3" json:"last,omitempty"`
 	// Counts the sequences from the first whose outcome the queue may lack up to this one. 0 says nothing.
-	Unstored      uint64 `protobuf:"varint,15,opt,name=unstored,proto3" json:"unstored,omitempty"`
+	Unstored uint64 `protobuf:"varint,15,opt,name=unstored,proto3" json:"unstored,omitempty"`
+	// The JSON that an earlier run has saved.
+	Checkpoint    string `protobuf:"bytes,16,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1222,6 +1260,13 @@ func (x *Job) GetUnstored() uint64 {
 		return x.Unstored
 	}
 	return 0
+}
+
+func (x *Job) GetCheckpoint() string {
+	if x != nil {
+		return x.Checkpoint
+	}
+	return ""
 }
 
 // Batch carries jobs of one binding in sequence order.
@@ -1723,7 +1768,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x12%\n" +
 	"\x0estore_sequence\x18\x04 \x01(\x04R\rstoreSequence\x12\x18\n" +
 	"\aattempt\x18\x05 \x01(\rR\aattempt\x12\x1a\n" +
-	"\brevision\x18\x06 \x01(\x03R\brevision\"\xd9\x02\n" +
+	"\brevision\x18\x06 \x01(\x03R\brevision\"\xfb\x02\n" +
 	"\vRegisterAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x1c\n" +
@@ -1737,11 +1782,12 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\tannounces\x18\n" +
 	" \x01(\bR\tannounces\x12#\n" +
 	"\rstalled_nanos\x18\v \x01(\x03R\fstalledNanos\x12\x16\n" +
-	"\x06stored\x18\f \x01(\x04R\x06storedJ\x04\b\t\x10\n" +
+	"\x06stored\x18\f \x01(\x04R\x06stored\x12 \n" +
+	"\vcheckpoints\x18\r \x01(\bR\vcheckpointsJ\x04\b\t\x10\n" +
 	"\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x01(\x04R\x04last\"\xc5\x02\n" +
+	"\x04last\x18\x02 \x01(\x04R\x04last\"\xfb\x02\n" +
 	"\tException\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x124\n" +
@@ -1752,7 +1798,11 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"unanswered\x18\x05 \x01(\bR\n" +
 	"unanswered\x12\x10\n" +
 	"\x03log\x18\x06 \x01(\tR\x03log\x12\x16\n" +
-	"\x06broken\x18\a \x01(\bR\x06broken\"c\n" +
+	"\x06broken\x18\a \x01(\bR\x06broken\x12\x14\n" +
+	"\x05moved\x18\b \x01(\bR\x05moved\x12\x1e\n" +
+	"\n" +
+	"checkpoint\x18\t \x01(\tR\n" +
+	"checkpoint\"c\n" +
 	"\x04Kind\x12\x14\n" +
 	"\x10KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rKIND_REJECTED\x10\x01\x12\x11\n" +
@@ -1764,7 +1814,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x04body\x18\x02 \x01(\fR\x04body\x12!\n" +
 	"\fcontent_type\x18\x03 \x01(\tR\vcontentType\x12\x1a\n" +
 	"\bexceeded\x18\x04 \x01(\rR\bexceeded\x12\x14\n" +
-	"\x05error\x18\x05 \x01(\tR\x05error\"\xb3\x05\n" +
+	"\x05error\x18\x05 \x01(\tR\x05error\"\xd3\x05\n" +
 	"\aControl\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x14\n" +
@@ -1786,7 +1836,10 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\bannounce\x18\r \x01(\bR\bannounce\x12\x1a\n" +
 	"\boccupied\x18\x0e \x01(\bR\boccupied\x122\n" +
 	"\aresults\x18\x0f \x03(\v2\x18.workpull.wire.v1.ResultR\aresults\x126\n" +
-	"\bprogress\x18\x10 \x01(\v2\x1a.workpull.wire.v1.ProgressR\bprogress\"[\n" +
+	"\bprogress\x18\x10 \x01(\v2\x1a.workpull.wire.v1.ProgressR\bprogress\x12\x1e\n" +
+	"\n" +
+	"checkpoint\x18\x11 \x01(\tR\n" +
+	"checkpoint\"[\n" +
 	"\x04Kind\x12\x14\n" +
 	"\x10KIND_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fKIND_REQUEST\x10\x01\x12\f\n" +
@@ -1801,7 +1854,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"ControlAck\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12\x18\n" +
-	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\xa6\x03\n" +
+	"\acontrol\x18\x03 \x01(\x04R\acontrol\"\xc6\x03\n" +
 	"\x03Job\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x1d\n" +
 	"\n" +
@@ -1819,7 +1872,10 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\fresult_limit\x18\f \x01(\rR\vresultLimit\x12\x1a\n" +
 	"\brevision\x18\r \x01(\x03R\brevision\x12\x12\n" +
 	"\x04last\x18\x0e \x01(\bR\x04last\x12\x1a\n" +
-	"\bunstored\x18\x0f \x01(\x04R\bunstored\"f\n" +
+	"\bunstored\x18\x0f \x01(\x04R\bunstored\x12\x1e\n" +
+	"\n" +
+	"checkpoint\x18\x10 \x01(\tR\n" +
+	"checkpoint\"f\n" +
 	"\x05Batch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x18\n" +
 	"\abinding\x18\x02 \x01(\x06R\abinding\x12)\n" +

@@ -1,0 +1,26 @@
+// Sends a job's checkpoints to the agent. It waits for each answer, because that says whether the job must move.
+
+const maxBytes = 4096;
+
+/** Returns a checkpoint as JSON, or throws. */
+export function encodeCheckpoint(value: unknown): string {
+  const text = JSON.stringify(value, (_, part: unknown) => {
+    if (part instanceof Map || part instanceof Set || (typeof part === "number" && !Number.isFinite(part))) {
+      throw new TypeError("the checkpoint has a Map, a Set or a number that is not finite; wanted a value that JSON can hold");
+    }
+    return part;
+  }) as string | undefined;
+  if (text === undefined) throw new TypeError(`the checkpoint is of the type ${typeof value}; wanted a value that JSON can hold`);
+  if (new TextEncoder().encode(text).length > maxBytes) {
+    throw new RangeError(`the checkpoint has more than ${maxBytes} bytes; wanted a position, or the address of larger state`);
+  }
+  return text;
+}
+
+/** Resolves to whether the run may go on. */
+export async function sendCheckpoint(progressUrl: string, body: string): Promise<boolean> {
+  const response = await fetch(`${progressUrl}/checkpoint`, { method: "POST", body });
+  const text = await response.text();
+  if (response.status !== 204 && response.status !== 410) throw new Error(`the agent has refused the checkpoint with ${response.status}: ${text.trim()}`);
+  return response.status === 204;
+}
