@@ -40,7 +40,7 @@ func newTerminal(t *testing.T) terminal {
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
 	require.NoError(t, os.Symlink(root, filepath.Join(term.folder, "clone")))
-	term.run("helm package --version 0.6.0-dev clone/charts/workpull clone/charts/workpull-crds")
+	term.run("helm package --version 0.7.0-dev clone/charts/workpull clone/charts/workpull-crds")
 	return term
 }
 
@@ -103,9 +103,9 @@ func TestChangingTheWayOfInstallingKeepsProducers(t *testing.T) {
 	require.Contains(t, term.run("kubectl get crd workerpools.workpull.dev -o jsonpath={.spec}"), "Number of worker pods.")
 
 	// This fails if kubectl still owns the Service's port.
-	term.run("helm upgrade workpull workpull-0.6.0-dev.tgz -n workpull-system --set metrics.port=9090")
+	term.run("helm upgrade workpull workpull-0.7.0-dev.tgz -n workpull-system --set metrics.port=9090")
 	// This fails if Helm does not own the settings of the rolling update.
-	term.run("helm upgrade workpull workpull-0.6.0-dev.tgz -n workpull-system --set leaderElection=false")
+	term.run("helm upgrade workpull workpull-0.7.0-dev.tgz -n workpull-system --set leaderElection=false")
 
 	term.write("install.yaml", current)
 	term.run(term.manual("From Helm to")...)

@@ -34,7 +34,7 @@ type batchCall struct {
 	ended   chan struct{}
 }
 
-// batchSearch runs one batch at a time, and splits one that fails until its bad jobs are alone.
+// batchSearch runs one batch at a time, and splits a failed batch until its bad jobs are alone.
 // docs/reference/handlers.md has the rules, which the packages for Python and TypeScript share.
 type batchSearch struct {
 	call        BatchFunc

@@ -22,7 +22,7 @@ func decodeProgress(m *wire.Progress) *job.Progress {
 	return new(p.Clean())
 }
 
-// decodeCheckpoint drops one that no worker can have accepted. Escapes can make a checkpoint longer than it was given.
+// decodeCheckpoint drops a value that is too long for any worker. Escapes can make a checkpoint longer than it was given.
 func decodeCheckpoint(value string) string {
 	if len(value) > 6*job.MaxCheckpointBytes {
 		return ""
