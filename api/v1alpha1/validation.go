@@ -161,7 +161,7 @@ func (w *WorkerPool) Validate() field.ErrorList {
 	errs = append(errs, between(spec.Child("replicas"), *w.Spec.Replicas, 0, 1000)...)
 	errs = append(errs, between(spec.Child("revisionHistoryLimit"), *w.Spec.RevisionHistoryLimit, 0, 1000)...)
 	errs = append(errs, between(spec.Child("startupDeadlineSeconds"), *w.Spec.StartupDeadlineSeconds, 1, 86_400)...)
-	errs = append(errs, between(spec.Child("worker", "concurrency"), w.Spec.Worker.Concurrency, 1, 100)...)
+	errs = append(errs, between(spec.Child("worker", "concurrency"), w.Spec.Worker.Concurrency, 1, 2000)...)
 	errs = append(errs, between(spec.Child("worker", "flowControlWindow"), w.Spec.Worker.FlowControlWindow, 1, 10_000)...)
 	if m := w.Spec.Worker.Membership; m != MembershipAttached && m != MembershipMember {
 		errs = append(errs, field.NotSupported(spec.Child("worker", "membership"), m,

@@ -1,3 +1,4 @@
+# mypy: allow-untyped-defs, allow-untyped-calls, no-check-untyped-defs
 """Tests batch handlers. CASES names the file of cases that all languages share."""
 
 import asyncio
@@ -91,6 +92,17 @@ class Batches(unittest.IsolatedAsyncioTestCase):
             self.assertTrue(ended.is_set())
             later = await asyncio.gather(*(run_async(handler, RunningJob()) for _ in range(2)))
             self.assertEqual([each.state for each in later], ["confirmed"] * 2)
+
+    async def test_no_job_waits_for_a_function_that_hangs(self):
+        began, returns = threading.Event(), threading.Event()
+        handler, hung = workpull.batched(size=1)(lambda jobs: began.set() or returns.wait()), RunningJob()
+        task = asyncio.create_task(run_async(handler, hung))
+        await asyncio.to_thread(began.wait)
+        cancel(hung)
+        task.cancel()
+        self.assertEqual((await run_async(handler, RunningJob())).state, "snoozed")
+        returns.set()
+        await task
 
     def test_a_size_above_the_concurrency_is_refused(self):
         with mock.patch.dict(os.environ, WORKPULL_CONCURRENCY="8"), self.assertRaisesRegex(ValueError, "concurrency of 32"):

@@ -55,3 +55,15 @@ void test("a call is stopped only when all its jobs are", async () => {
   }
   assert.equal(returned, true);
 });
+
+void test("no job waits for a function that hangs", async () => {
+  const stop = new AbortController();
+  /** @type {(value?: unknown) => void} */
+  let returns = () => {};
+  const handler = batched({ size: 1 }, () => new Promise((resolve) => ((returns = resolve), setTimeout(() => stop.abort()))));
+  const hung = runJob(handler, { body: "" }, { signal: stop.signal });
+  await new Promise((resolve) => stop.signal.addEventListener("abort", resolve));
+  assert.equal((await runJob(handler, { body: "" })).state, "snoozed");
+  returns();
+  await hung;
+});

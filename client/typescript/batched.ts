@@ -2,7 +2,7 @@
 
 import { workerEnvironment } from "./caller";
 import { Failure, type Handler, isError, messageOf } from "./handler";
-import { meaningOf } from "./outcomes";
+import { meaningOf, Snooze } from "./outcomes";
 import { outsideJob } from "./run";
 import type { RunningJob } from "./running";
 
@@ -22,6 +22,7 @@ export interface BatchOptions {
 export type BatchFunction = (jobs: RunningJob[], signal: AbortSignal) => unknown;
 
 const maxSize = 1000;
+const overdueMs = 1000; // for which other jobs wait for a call that should stop
 const splitPauseMs = 5000; // without splitting, after a search has found no job that succeeds
 
 /** Returns a handler that passes jobs to a function in batches. One call runs at a time, while the next batch fills. */
@@ -39,6 +40,8 @@ export function batched(options: BatchOptions, call: BatchFunction): Handler {
 }
 
 type Member = { job: RunningJob; since: number; done: boolean; resolve(value: unknown): void; reject(error: unknown): void };
+/** A call under way, with the members whose jobs go on. */
+type Call = { members: Set<Member>; stop: AbortController; last?: Member; overdue?: ReturnType<typeof setInterval> };
 type Failed = { error: unknown };
 
 function fail(members: Member[], error: unknown): void {
@@ -49,7 +52,8 @@ class Batcher {
   readonly #waiting = new Map<unknown, Set<Member>>();
   #working = false;
   #filled?: () => void;
-  #running?: { members: Set<Member>; stop: AbortController; last?: Member }; // the members whose jobs go on
+  #batch: Member[] = []; // that is being run or split
+  #running?: Call;
   #failedCalls = 0; // in a row, in one search
   #splitAgain = 0;
 
@@ -74,10 +78,17 @@ class Batcher {
     if (line?.delete(member) && line.size === 0) this.#waiting.delete(key);
     if (running?.members.delete(member) && running.members.size === 0) {
       running.last = member;
+      running.overdue = setInterval(() => this.#giveBack(member), overdueMs);
       running.stop.abort(member.job.signal.reason);
     } else {
       member.reject(member.job.signal.reason);
     }
+  }
+
+  /** Snoozes the jobs that wait for a call which does not stop. Otherwise they would keep the worker from its restart. */
+  #giveBack(last: Member): void {
+    fail([...this.#batch, ...[...this.#waiting.values()].flatMap((line) => [...line])].filter((member) => member !== last), new Snooze(1));
+    this.#waiting.clear();
   }
 
   async #work(): Promise<void> {
@@ -91,13 +102,13 @@ class Batcher {
         });
         continue;
       }
-      const batch = [...line].slice(0, this.size);
+      const batch = (this.#batch = [...line].slice(0, this.size));
       for (const member of batch) line.delete(member);
       if (line.size === 0) this.#waiting.delete(key);
       this.#failedCalls = 0;
       await this.#search([batch], 2 * Math.ceil(Math.log2(batch.length)) + 4);
     }
-    this.#working = false;
+    [this.#working, this.#batch] = [false, []];
   }
 
   /** Calls the function with each part, and then splits those that have failed. Many failures in a row suggest an outage. */
@@ -125,7 +136,7 @@ class Batcher {
 
   /** Calls the function and answers the members. It returns an exception that one of them may have caused. */
   async #try(part: Member[]): Promise<Failed | undefined> {
-    const running: { members: Set<Member>; stop: AbortController; last?: Member } = (this.#running = { members: new Set(part), stop: new AbortController() });
+    const running: Call = (this.#running = { members: new Set(part), stop: new AbortController() });
     try {
       answer(part, await this.call(part.map(({ job }) => job), running.stop.signal), running.last);
       this.#failedCalls = this.#splitAgain = 0;
@@ -134,6 +145,7 @@ class Batcher {
       this.#failedCalls++;
       return { error };
     } finally {
+      clearInterval(running.overdue);
       this.#running = undefined;
     }
     return undefined;

@@ -12,12 +12,14 @@ import (
 	"github.com/workpull/operator/internal/testing/programs"
 )
 
-// poisonable is a worker that fails every job after the poison. It raises what its argument names.
-const poisonable = `import sys, workpull
+// poisonable is a worker that fails every job after the poison. Its argument names what it raises, or is "exit".
+const poisonable = `import os, sys, workpull
 poisoned = False
 def handle(job):
     global poisoned
     if poisoned := poisoned or job.id == "poison":
+        if sys.argv[1] == "exit":
+            os._exit(9)
         raise (workpull.Broken if sys.argv[1] == "Broken" else RuntimeError)("device-side assert")
     return "fine"
 workpull.serve(handle)`
@@ -64,7 +66,7 @@ func TestAPoisonedWorkerRecoversWithDefaultSettings(t *testing.T) {
 	}
 	t.Parallel()
 	programs.Need(t, programs.Python)
-	for _, raises := range []string{"Broken", "RuntimeError"} {
+	for _, raises := range []string{"Broken", "RuntimeError", "exit"} {
 		t.Run(raises, func(t *testing.T) {
 			t.Parallel()
 			dir := project(t, "replicas: 1, worker: {handler: {http: {}}}")
@@ -78,7 +80,7 @@ func TestAPoisonedWorkerRecoversWithDefaultSettings(t *testing.T) {
 			for n := range 30 {
 				p.awaitJob(fmt.Sprint("good-", n), "confirmed")
 			}
-			if raises == "Broken" {
+			if raises != "RuntimeError" {
 				require.Contains(t, p.awaitJob("poison", "dead").Reason, "crashed or broken its process 3 times")
 			}
 		})

@@ -64,6 +64,7 @@ type batcher struct {
 
 	mu      sync.Mutex
 	waiting map[string][]*batchMember
+	batch   []*batchMember // that is being run or split
 	working bool
 }
 
@@ -82,8 +83,29 @@ func (b *batcher) handle(ctx context.Context, job *Job) error {
 		return r.Err
 	case <-ctx.Done():
 		b.remove(key, m)
-		b.search.leave(m)
+		if ended := b.search.leave(m); ended != nil {
+			b.awaitStop(ended)
+		}
 		return context.Cause(ctx)
+	}
+}
+
+// awaitStop waits for the end of a call that should stop. Meanwhile it snoozes the jobs that wait for it, because they
+// would keep the worker from its restart.
+func (b *batcher) awaitStop(ended <-chan struct{}) {
+	for {
+		select {
+		case <-ended:
+			return
+		case <-time.After(time.Second):
+		}
+		b.mu.Lock()
+		b.search.fail(b.batch, Snooze(time.Second))
+		for _, line := range b.waiting {
+			b.search.fail(line, Snooze(time.Second))
+		}
+		clear(b.waiting)
+		b.mu.Unlock()
 	}
 }
 
@@ -133,6 +155,7 @@ func (b *batcher) work() {
 func (b *batcher) next() (batch []*batchMember, wait time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.batch = nil
 	var first string
 	var soonest time.Time
 	for key, line := range b.waiting {
@@ -153,5 +176,6 @@ func (b *batcher) next() (batch []*batchMember, wait time.Duration) {
 	line := b.waiting[first]
 	n := min(len(line), b.Size)
 	b.keep(first, slices.Clone(line[n:]))
+	b.batch = slices.Clone(line[:n])
 	return line[:n], 0
 }

@@ -148,18 +148,17 @@ func (s *batchSearch) answer(m *batchMember, r BatchResult) {
 	}
 }
 
-// leave takes out a member whose job must stop. The last one of a call keeps its slot until that has ended, so a function
-// that hangs counts as a hung handler.
-func (s *batchSearch) leave(m *batchMember) {
+// leave takes out a member whose job must stop. The last one of a call stops that, and gets the channel of its end. It
+// keeps its slot until then, so a function that hangs counts as a hung handler.
+func (s *batchSearch) leave(m *batchMember) <-chan struct{} {
 	s.mu.Lock()
-	c, last := m.in, false
-	if m.done = true; c != nil {
-		c.members--
-		last = c.members == 0
+	defer s.mu.Unlock()
+	if m.done = true; m.in == nil {
+		return nil
 	}
-	s.mu.Unlock()
-	if last {
-		c.stop()
-		<-c.ended
+	if m.in.members--; m.in.members > 0 {
+		return nil
 	}
+	m.in.stop()
+	return m.in.ended
 }

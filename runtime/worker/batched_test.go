@@ -122,6 +122,7 @@ func TestACallIsStoppedOnlyWhenAllItsJobsAre(t *testing.T) {
 		synctest.Wait()
 		require.Error(t, call.Err())
 		require.Empty(t, ended, "the last job keeps its slot until the function returns")
+		require.Equal(t, workertest.Snoozed, workertest.Run(t.Context(), handler, worker.Job{}).Outcome, "no job waits for a function that hangs")
 		close(returns)
 		require.Equal(t, "last", <-ended)
 	})

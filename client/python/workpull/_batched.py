@@ -13,7 +13,7 @@ from types import TracebackType
 from typing import Any
 
 from ._batched_call import BatchCall, FunctionThread
-from ._handler import BROKEN, SNOOZED, UNAVAILABLE, Failure, RunningJob, _describe, meaning
+from ._handler import BROKEN, SNOOZED, UNAVAILABLE, Failure, RunningJob, Snooze, _describe, meaning
 
 MAX_SIZE = 1000
 _SPLIT_PAUSE = 5  # seconds without splitting, after a search has found no job that succeeds
@@ -71,6 +71,7 @@ class _Batcher:
     _filled: asyncio.Future[None] | None = None
     _call: BatchCall | None = None
     _called: set[_Member] = field(default_factory=set)  # the members of that call whose jobs go on
+    _batch: list[_Member] = field(default_factory=list)  # that is being run or split
     _failed_calls: int = 0  # in a row, in one search
     _split_again: float = 0
 
@@ -79,7 +80,7 @@ class _Batcher:
         member, line = _Member(job, loop.time(), loop.create_future()), self._waiting.setdefault(key, {})
         line[member] = None
         if not self._task or self._task.done():
-            self._task = contextvars.Context().run(loop.create_task, self._work(loop))  # it belongs to no job
+            self._task = contextvars.Context().run(lambda: loop.create_task(self._work(loop)))  # it belongs to no job
         elif len(line) >= self.size and self._filled and not self._filled.done():
             self._filled.set_result(None)
         try:
@@ -100,7 +101,13 @@ class _Batcher:
         elif self._call and member in self._called:
             self._called.remove(member)
             if not self._called:
-                await self._call.stop()
+                await self._call.stop(self._give_back)
+
+    def _give_back(self) -> None:
+        """Snooze the jobs that wait for a call which does not stop. Otherwise they would keep the worker from its restart."""
+        members = [*self._batch, *(member for line in self._waiting.values() for member in line)]
+        self._waiting.clear()
+        _answer(members, [Snooze(1)] * len(members))
 
     async def _work(self, loop: asyncio.AbstractEventLoop) -> None:
         while self._waiting:
@@ -115,8 +122,9 @@ class _Batcher:
                 del line[member]
             if not line:
                 del self._waiting[key]
-            self._failed_calls = 0
+            self._batch, self._failed_calls = batch.copy(), 0
             await self._search([batch], 2 * math.ceil(math.log2(len(batch))) + 4, loop)
+            self._batch = []
 
     def _due(self, line: dict[_Member, None]) -> float:
         return next(iter(line)).since + (self.wait if len(line) < self.size else 0)

@@ -6,6 +6,7 @@ import asyncio
 import inspect
 import sys
 import threading
+import time
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from functools import cached_property
@@ -17,7 +18,7 @@ from ._handler import Canceled, Failure, RunningJob
 from ._interruption import may_interrupt
 from ._kinds import is_async
 
-_INTERRUPT_AGAIN = 0.02  # seconds
+_INTERRUPT_AGAIN, _OVERDUE = 0.02, 1  # seconds
 
 
 class FunctionThread:
@@ -41,7 +42,8 @@ class BatchCall:
         started = None if is_async(function) else loop.run_in_executor(thread.executor, self._call, function, jobs)
         self.ended = loop.create_task(self._run(function, jobs, started))
 
-    async def _run(self, function: Any, jobs: list[RunningJob], started: asyncio.Future[Any] | None) -> tuple[list[object], BaseException | None]:
+    async def _run(self, function: Any, jobs: list[RunningJob],
+                   started: asyncio.Future[Any] | None) -> tuple[list[object], BaseException | None]:
         try:
             value, error = await started if started else (function(jobs), None)
             if error:
@@ -73,12 +75,15 @@ class BatchCall:
         if is_list and len(value) == self._count:
             return list(value)
         got = f"{len(value)} results" if is_list else type(value).__name__
-        return [Failure(f"the function has returned {got} for a batch of {self._count} jobs; wanted a list with an element for each")] * self._count
+        reason = f"the function has returned {got} for a batch of {self._count} jobs; wanted a list with an element for each"
+        return [Failure(reason)] * self._count
 
-    async def stop(self) -> None:
-        """Interrupt the function once, and wait until it has ended."""
-        self._stopping, told = True, False
+    async def stop(self, overdue: Callable[[], None]) -> None:
+        """Interrupt the function once, and wait until it has ended. If that takes long, keep calling overdue."""
+        self._stopping, told, began = True, False, time.monotonic()
         while not self.ended.done():
+            if time.monotonic() - began > _OVERDUE:
+                overdue()
             told = told or (self.ended.cancel() if self._awaits else self._interrupt())
             await asyncio.wait([self.ended], timeout=_INTERRUPT_AGAIN)
 

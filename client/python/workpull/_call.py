@@ -85,7 +85,9 @@ class Call:
         if self._job._in_doubt and not self._job._disturbed and not isinstance(error, Snooze):
             error = Snooze(1)
         self.error = error
-        if self._job._moved or self._job._cancellation.is_set() and (self._job._lost or isinstance(error, (Canceled, asyncio.CancelledError))):
+        if self._job._moved:
+            return CANCELED
+        if self._job._cancellation.is_set() and (self._job._lost or isinstance(error, (Canceled, asyncio.CancelledError))):
             return CANCELED
         try:
             return answer_to_error(self._job, error)

@@ -32,8 +32,8 @@ DEAD, SNOOZED, UNAVAILABLE = 422, 429, 503
 BROKEN = 590  # is sent as 500 with a header
 
 # After these errors, every further call of CUDA in the process fails.
-_STICKY = re.compile(r"(?is)cuda.{0,200}?(device-side assert|illegal (memory access|instruction)|misaligned address|unspecified launch failure|"
-                     r"uncorrectable (ECC|NVLink)|invalid program counter|hardware stack error)|"
+_STICKY = re.compile(r"(?is)cuda.{0,200}?(device-side assert|illegal (memory access|instruction)|misaligned address|"
+                     r"unspecified launch failure|uncorrectable (ECC|NVLink)|invalid program counter|hardware stack error)|"
                      r"cuda_?error_?(assert|illegal_?(address|instruction)|misaligned_?address|launch_?fail|ecc_?uncorrectable)")
 
 
@@ -200,7 +200,7 @@ class RunningJob:
             sys.stderr.write(with_job(text, self) + "\n")
 
     def save(self, value: object) -> None:
-        """Store the job's position, as JSON of up to 4 KiB. A later run finds it in checkpoint. Call it after each step whose work is durable.
+        """Store the job's position, as JSON of up to 4 KiB. A later run finds it in checkpoint. Call it after each durable step.
 
         If the worker's pod should leave, this raises Canceled. The job then goes on elsewhere, and uses no attempt.
         """

@@ -7,6 +7,7 @@ const handler_1 = require("./handler");
 const outcomes_1 = require("./outcomes");
 const run_1 = require("./run");
 const maxSize = 1000;
+const overdueMs = 1000; // for which other jobs wait for a call that should stop
 const splitPauseMs = 5000; // without splitting, after a search has found no job that succeeds
 /** Returns a handler that passes jobs to a function in batches. One call runs at a time, while the next batch fills. */
 function batched(options, call) {
@@ -36,7 +37,8 @@ class Batcher {
     #waiting = new Map();
     #working = false;
     #filled;
-    #running; // the members whose jobs go on
+    #batch = []; // that is being run or split
+    #running;
     #failedCalls = 0; // in a row, in one search
     #splitAgain = 0;
     constructor(call, size, waitMs, split) {
@@ -66,11 +68,17 @@ class Batcher {
             this.#waiting.delete(key);
         if (running?.members.delete(member) && running.members.size === 0) {
             running.last = member;
+            running.overdue = setInterval(() => this.#giveBack(member), overdueMs);
             running.stop.abort(member.job.signal.reason);
         }
         else {
             member.reject(member.job.signal.reason);
         }
+    }
+    /** Snoozes the jobs that wait for a call which does not stop. Otherwise they would keep the worker from its restart. */
+    #giveBack(last) {
+        fail([...this.#batch, ...[...this.#waiting.values()].flatMap((line) => [...line])].filter((member) => member !== last), new outcomes_1.Snooze(1));
+        this.#waiting.clear();
     }
     async #work() {
         for (this.#working = true; this.#waiting.size > 0;) {
@@ -83,7 +91,7 @@ class Batcher {
                 });
                 continue;
             }
-            const batch = [...line].slice(0, this.size);
+            const batch = (this.#batch = [...line].slice(0, this.size));
             for (const member of batch)
                 line.delete(member);
             if (line.size === 0)
@@ -91,7 +99,7 @@ class Batcher {
             this.#failedCalls = 0;
             await this.#search([batch], 2 * Math.ceil(Math.log2(batch.length)) + 4);
         }
-        this.#working = false;
+        [this.#working, this.#batch] = [false, []];
     }
     /** Calls the function with each part, and then splits those that have failed. Many failures in a row suggest an outage. */
     async #search(parts, patience) {
@@ -131,6 +139,7 @@ class Batcher {
             return { error };
         }
         finally {
+            clearInterval(running.overdue);
             this.#running = undefined;
         }
         return undefined;

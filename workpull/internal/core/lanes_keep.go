@@ -50,3 +50,10 @@ func (l *lane) keptSlots(now time.Duration) int {
 	}
 	return l.set.crew.free
 }
+
+// assumeUsed counts each lane as used. A new session does not know which have lately had jobs.
+func (ls *lanes) assumeUsed(now time.Duration) {
+	for _, l := range ls.all {
+		l.usedAt = max(1, now)
+	}
+}

@@ -133,7 +133,7 @@ func (p *Producer) reject(now time.Duration, b *binding, j *Job, x Exception) {
 		return
 	}
 	p.totalsOf(j).count(jobsRejected)
-	if p.chargeRun(now, b, j, x.Reason, x.Unanswered, x.Broken || x.Unanswered && !b.draining) { // a drain may be an eviction
+	if p.chargeRun(now, b, j, x.Reason, x.Unanswered, x.Broken || x.Unanswered && !b.mayBeEvicted(now)) {
 		p.retry(now, j)
 	}
 }

@@ -44,7 +44,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	case Request:
 		b.grantDemand(m)
 	case Drain:
-		b.drain()
+		b.drain(now)
 		p.requeueUnstarted(now, b, max(m.KeepUpTo, b.confirmed))
 		w.dropRecalls(b)
 	case Stop: // jobs that it has not started are not suspected of its end

@@ -79,6 +79,9 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 	for bl, jobs := range scheduled {
 		bl.scheduled.addAll(jobs)
 	}
+	if state.Len > 0 {
+		p.lanes.assumeUsed(now)
+	}
 	p.followManifest(now)
 	p.forgetEmptyLanes(now)
 }

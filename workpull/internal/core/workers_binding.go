@@ -38,6 +38,7 @@ type binding struct {
 	progressedAt time.Duration // when it last confirmed, or began to hold a job
 	serviceTime  time.Duration // the moving mean of a job's run time at this worker; 0 is unknown
 	depth        int           // how many jobs it should hold
+	drainedAt    time.Duration // when its first Drain came, or 0
 	idleSince    time.Duration // when it last came to hold no job
 	done         uint64        // jobs that the worker has finished, including under earlier registrations
 	failed       uint64        // attempts that were charged here
@@ -86,7 +87,17 @@ func (b *binding) grantDemand(m *Control) {
 }
 
 // drain stops dispatch to the worker for good.
-func (b *binding) drain() { b.draining = true }
+func (b *binding) drain(now time.Duration) {
+	if !b.draining {
+		b.draining, b.drainedAt = true, now
+	}
+}
+
+// mayBeEvicted reports whether the worker was told to leave well before now. A crash of its handler can also make it
+// drain or pause, a moment before it reports that.
+func (b *binding) mayBeEvicted(now time.Duration) bool {
+	return b.draining && !b.reg.Unavailable && now-b.drainedAt >= crashSlack
+}
 
 // notePause takes the drain for a pause until the next registration says what it is. A short pause ends before that.
 func (b *binding) notePause() { b.reg.Unavailable = true }
