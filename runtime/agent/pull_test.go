@@ -128,7 +128,7 @@ func TestBadRequestLeavesTheAttemptOpen(t *testing.T) {
 			at + "/heartbeat?extend":          `400 {"error":"extend is \"\""`,
 			at + "/ack":                       `404 {"error":"there is no path`,
 			at + "/confirm?after=1s":          `"wanted":"no parameters"}`,
-			at + "/reject?delay=5m":           `400 {"error":"the parameter \"delay\" is unknown","wanted":"after or dead, at most once"}`,
+			at + "/reject?delay=5m":           `400 {"error":"the parameter \"delay\" is unknown","wanted":"after or dead or broken, at most once"}`,
 			at + "/reject?after=soon":         `400 {"error":"after is \"soon\"","wanted":"a duration such as 90s or 5m"}`,
 			at + "/reject?dead":               `400 {"error":"dead is \"\"","wanted":"true or false"}`,
 			at + "/reject?after=5m&dead=True": `400 {"error":"the request has both after and dead=true"`,

@@ -17,7 +17,7 @@ const (
 	ownOptionsBytes    = 80
 	keyBytes           = 32 // beside the key
 	groupBytes         = 640
-	historyBytes       = 384 // of a job that has run without success
+	historyBytes       = 416 // of a job that has run without success
 	failureBytes       = 192 // beside its reason
 	podFailureBytes    = 48
 	queuedBytes        = 256 // in a queue in memory, beside the options

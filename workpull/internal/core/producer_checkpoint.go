@@ -32,7 +32,7 @@ func (p *Producer) keepCheckpoint(j *Job, token uint64, value string) bool {
 // requeueMoved returns a job that has left its worker at a checkpoint to the head of the backlog. That uses no attempt.
 func (p *Producer) requeueMoved(now time.Duration, j *Job) {
 	p.totalsOf(j).count(jobsRequeued)
-	p.revise(j, now) // so that the outcome is not applied again when its worker repeats it
+	j.editRuns().revision = Revision(p.clock.wall(now)) // so that the outcome is not applied again when its worker repeats it
 	p.storage.markUnsaved(j)
 	p.requeue(now, j)
 }

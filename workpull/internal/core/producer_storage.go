@@ -79,11 +79,10 @@ func (p *Producer) holdLoaded(now time.Duration, state *QueueState, epoch uint64
 	for bl, jobs := range scheduled {
 		bl.scheduled.addAll(jobs)
 	}
-	if state.Len > 0 {
+	p.followManifest(now)
+	if p.forgetEmptyLanes(now); state.Len > 0 {
 		p.lanes.assumeUsed(now)
 	}
-	p.followManifest(now)
-	p.forgetEmptyLanes(now)
 }
 
 // enqueueLoaded blocks each join at first, because a member of its tag may be loaded after it.

@@ -43,7 +43,7 @@ func (r *reportedProgress) silence(now time.Duration, j *Job, started time.Durat
 
 // of returns a copy of a dispatched job's progress, or nil.
 func (r *reportedProgress) of(j *Job) *job.Progress {
-	if r.token != j.token || !r.hasValue {
+	if !r.hasValue || r.token != j.token {
 		return nil
 	}
 	return new(r.value)
