@@ -34,7 +34,7 @@ func TestInvalidManifestsAreRefused(t *testing.T) {
 		"grace period":        {fmt.Sprintf(pool, "p", "drain: {timeout: 1m}, template: {spec: {terminationGracePeriodSeconds: 600, containers: [{name: worker, image: i}]}}"), []string{"terminationGracePeriodSeconds", "set drain.timeout"}},
 		"drain in words":      {fmt.Sprintf(pool, "p", "drain: {timeout: soon}, "+template), []string{"spec.drain.timeout", "must be a duration"}},
 		"unknown membership":  {fmt.Sprintf(pool, "p", "worker: {membership: Guest}, "+template), []string{"spec.worker.membership", `"Attached", "Member"`}},
-		"concurrency of zero": {fmt.Sprintf(pool, "p", "worker: {concurrency: 0}, "+template), []string{"spec.worker.concurrency", "between 1 and 100"}},
+		"concurrency of zero": {fmt.Sprintf(pool, "p", "worker: {concurrency: 0}, "+template), []string{"spec.worker.concurrency", "between 1 and 2000"}},
 		"no template":         {fmt.Sprintf(pool, "p", "replicas: 1"), []string{"spec.template", "Required value"}},
 		"a misspelt field":    {fmt.Sprintf(pool, "p", "replica: 1, "+template), []string{"spec.replica", "unknown field"}},
 		"no queue":            {fmt.Sprintf(producer, "jobs", "queue: {}"), []string{"spec.queue", "set exactly one kind of queue"}},
