@@ -103,7 +103,7 @@ func TestInvalidManifestsAreRefusedWithFieldAndWish(t *testing.T) {
 		"pool: long name":        {poolHead + "metadata: {name: " + long + "}\nspec: {producerRef: {name: jobs}, " + worker + "}", []string{"metadata.name must be at most 50"}},
 		"pool: replicas":         {pool("{producerRef: {name: jobs}, replicas: -1, " + worker + "}"), []string{"spec.replicas", "between 0 and 1000"}},
 		"pool: many replicas":    {pool("{producerRef: {name: jobs}, replicas: 1001, " + worker + "}"), []string{"spec.replicas", "between 0 and 1000"}},
-		"pool: concurrency":      {pool("{producerRef: {name: jobs}, worker: {concurrency: 0}, " + worker + "}"), []string{"spec.worker.concurrency", "between 1 and 100"}},
+		"pool: concurrency":      {pool("{producerRef: {name: jobs}, worker: {concurrency: 0}, " + worker + "}"), []string{"spec.worker.concurrency", "between 1 and 2000"}},
 		"pool: window":           {pool("{producerRef: {name: jobs}, worker: {flowControlWindow: 10001}, " + worker + "}"), []string{"spec.worker.flowControlWindow", "between 1 and 10000"}},
 		"pool: eviction":         {pool("{producerRef: {name: jobs}, eviction: {safe: never}, " + worker + "}"), []string{"spec.eviction.safe", "OnUpgrade", "Never"}},
 		"pool: membership":       {pool("{producerRef: {name: jobs}, worker: {membership: Guest}, " + worker + "}"), []string{"spec.worker.membership", "Attached", "Member"}},

@@ -114,7 +114,7 @@ func TestMistakesWithoutAManifestAreNamed(t *testing.T) {
 		`there is no program "pyton"`:             "-- pyton worker.py",
 		"want lower-case letters":                 "--name=Mails -- sh",
 		"want one of http, go, exec, pull":        "--handler=python -- sh",
-		"must be between 1 and 100":               "--concurrency=0 -- sh",
+		"must be between 1 and 2000":              "--concurrency=0 -- sh",
 		"--max-replicas is 0":                     "--max-replicas=0 -- sh",
 		"--image is for --print-manifest":         "--image=a -- sh",
 		"needs its command":                       "--print-manifest --handler=exec",

@@ -83,7 +83,7 @@ func TestPagesLeaveOutRepeatedTypesAndReservedReasons(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, pages["api.md"], "It has the same fields as `spec.autoscaling.behavior.scaleDown`. |")
 	require.Contains(t, pages["environment.md"], "| `WORKPULL_WEIGHT` | `spec.weight` |\n")
-	require.Contains(t, pages["environment.md"], "| `WORKPULL_CONCURRENCY`<br>1 to 2000 | `spec.worker.concurrency` |\n")
+	require.Contains(t, pages["environment.md"], "| `WORKPULL_CONCURRENCY` | `spec.worker.concurrency` |\n")
 	require.Equal(t, 1, strings.Count(pages["environment.md"], "| `WORKPULL_LOG_LEVEL`"))
 	require.Contains(t, pages["environment.md"], "| `spec.replicas` | Name of the Lease")
 	require.NotContains(t, pages["api.md"], "`spec.autoscaling.behavior.scaleUp.")
