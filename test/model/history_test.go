@@ -392,7 +392,11 @@ func (p *player) readAs(join *submission) (r reading) {
 	outcomes, gone := p.outcomes(join.After, join.id, 3)
 	for _, o := range outcomes {
 		s := p.byID[o.ID]
-		if want := p.seen[s.name].State; o.State != want || (want == job.Confirmed) != (string(o.Body) == s.name) {
+		want := p.seen[s.name].State
+		if p.seen[s.name].Detail == job.Buffered { // its worker has not reported the start yet
+			want = job.Waiting
+		}
+		if o.State != want || (want == job.Confirmed) != (string(o.Body) == s.name) {
 			violated("%s reads %s as %s with the result %q, but that job is %s", join.name, s.name, o.State, o.Body, want)
 		}
 		r.members = append(r.members, s.name)

@@ -228,7 +228,8 @@ func (m *model) redrive(name string) {
 	m.settle()
 }
 
-// restart has the joins look at their sets again. Without the workers, it also ends all handlers.
+// restart has the joins look at their sets again. Any of them may still run, so those behind another job of their key
+// do that only after later jobs have replaced what they can. Without the workers, it also ends all handlers.
 func (m *model) restart(withWorkers bool) {
 	for _, t := range m.tasks {
 		if t.state == job.Running && withWorkers {
@@ -239,6 +240,16 @@ func (m *model) restart(withWorkers bool) {
 		if t.state == job.Waiting {
 			t.cleared, t.awaits = false, nil
 		}
+		m.followClock(t)
+	}
+	for _, t := range m.tasks {
+		ahead := func(o *task) bool { return o.order < t.order && o.UniqueKey == t.UniqueKey && o.nearness() > 0 }
+		if t.released && (t.UniqueKey == "" || m.find(ahead) == nil) {
+			m.release(t)
+		}
+	}
+	for changed := true; changed; {
+		changed = m.anyGivesWay()
 	}
 	m.settle()
 }
@@ -262,11 +273,9 @@ func (m *model) advance(to time.Time) {
 
 // settle applies the rules until none changes anything.
 func (m *model) settle() {
-	newestFirst := slices.Clone(m.tasks)
-	slices.Reverse(newestFirst)
 	releaseAgain := func(t *task) bool { return t.released && m.release(t) }
 	for changed := true; changed; {
-		changed = m.find(m.followClock) != nil || m.find(releaseAgain) != nil || slices.ContainsFunc(newestFirst, m.giveWay) || m.find(m.release) != nil
+		changed = m.find(m.followClock) != nil || m.find(releaseAgain) != nil || m.anyGivesWay() || m.find(m.release) != nil
 	}
 }
 
@@ -337,6 +346,16 @@ func (t *task) sameWork(o *task) bool {
 func (t *task) covers(old *task) bool {
 	outlasts := t.Expires().IsZero() || !old.Expires().IsZero() && !old.Expires().After(t.Expires())
 	return old.order < t.order && t.sameWork(old) && outlasts && !t.state.Ended() && !t.canceled
+}
+
+// anyGivesWay replaces the newest job that can be replaced.
+func (m *model) anyGivesWay() bool {
+	for _, t := range slices.Backward(m.tasks) {
+		if m.giveWay(t) {
+			return true
+		}
+	}
+	return false
 }
 
 // giveWay lets a later job replace one that is no nearer to its start. Of jobs that each expire sooner than the one
