@@ -21,6 +21,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -89,7 +90,7 @@ type system struct {
 	clients     *http.Client // keep their connections, as separate programs would
 	producer    *exec.Cmd
 	workerKeys  string // their folder, with mutual TLS
-	workers     []*exec.Cmd
+	workers     []*workerProcess
 	logFile     *os.File
 	logRead     int64 // bytes
 	peaks       []string
@@ -144,8 +145,8 @@ func ports(t testing.TB) map[string]string {
 	return environment
 }
 
-func (s *system) run(environment map[string]string, program string, arguments ...string) *exec.Cmd {
-	command := exec.Command(program, arguments...)
+func (s *system) command(ctx context.Context, environment map[string]string, program string, arguments ...string) *exec.Cmd {
+	command := exec.CommandContext(ctx, program, arguments...)
 	for name, value := range environment {
 		command.Env = append(command.Env, name+"="+value)
 	}
@@ -153,12 +154,12 @@ func (s *system) run(environment map[string]string, program string, arguments ..
 		command.Stdout, command.Stderr = s.logFile, s.logFile
 	}
 	testchild.EndWithParent(command)
-	require.NoError(s, command.Start())
 	return command
 }
 
 func (s *system) startProducer(program string) {
-	s.producer = s.run(s.environment, program, "producer")
+	s.producer = s.command(context.Background(), s.environment, program, "producer")
+	require.NoError(s, s.producer.Start())
 	await.Until(s, "the producer accepts jobs", func() error {
 		status, err := s.status()
 		if err == nil && status.Accepting != "yes" {
@@ -211,8 +212,38 @@ func (s *system) addWorkers(processes, slots int) {
 			role: "worker", podenv.Concurrency: strconv.Itoa(slots), podenv.ProducerHost: "127.0.0.1", podenv.TLSDir: s.workerKeys,
 			podenv.LinkPort: s.environment[podenv.LinkPort], "WORKPULL_PRODUCER_PORT": s.environment[podenv.RemotingPort],
 		}
-		s.workers = append(s.workers, s.run(environment, *workerProgram))
+		s.workers = append(s.workers, s.startWorker(environment))
 	}
+}
+
+// workerProcess is restarted if it exits with 1, as in a pod. A worker that fails every job does that.
+type workerProcess struct {
+	current atomic.Pointer[os.Process]
+	stop    func()
+}
+
+func (s *system) startWorker(environment map[string]string) *workerProcess {
+	ctx, cancel := context.WithCancel(context.Background())
+	started, ended := make(chan struct{}), make(chan struct{})
+	w := &workerProcess{stop: func() { cancel(); <-ended }}
+	go func() {
+		defer close(ended)
+		for {
+			command := s.command(ctx, environment, *workerProgram)
+			if command.Start() != nil {
+				return
+			}
+			if w.current.Swap(command.Process) == nil {
+				close(started)
+			}
+			if command.Wait() == nil || command.ProcessState.ExitCode() != 1 {
+				return
+			}
+			s.Log("a worker has exited, and is restarted")
+		}
+	}()
+	await.Value(s, "a worker starts", started)
+	return w
 }
 
 // addRegisteredWorkers is addWorkers for a producer that has none. It returns when all slots have registered.
@@ -229,7 +260,7 @@ func (s *system) addRegisteredWorkers(processes, slots int) {
 // sent returns how many bytes the workers have written.
 func (s *system) sent() (bytes int) {
 	for _, w := range s.workers {
-		counts, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", w.Process.Pid))
+		counts, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", w.current.Load().Pid))
 		require.NoError(s, err)
 		var read, written int
 		_, err = fmt.Sscanf(string(counts), "rchar: %d\nwchar: %d", &read, &written)
@@ -241,7 +272,7 @@ func (s *system) sent() (bytes int) {
 
 func (s *system) stopWorkers() {
 	for _, w := range s.workers {
-		kill(w)
+		w.stop()
 	}
 	s.workers = nil
 }
