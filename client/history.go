@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/job"
 )
 
@@ -23,7 +24,9 @@ func (c *Client) Logs(ctx context.Context, id string) ([]job.Log, error) {
 // It has no id, no times and no tag. A body that is no longer kept is refused with the status 410. It needs the role Operate.
 func (c *Client) Like(ctx context.Context, id string) (Job, error) {
 	like, err := about(ctx, id, c.api.Like)
-	return Job{Body: like.Body, ContentType: like.ContentType, Header: like.Header, Options: like.Options}, err
+	kind := like.Header[joboption.KindHeader]
+	delete(like.Header, joboption.KindHeader)
+	return Job{Kind: kind, Body: like.Body, ContentType: like.ContentType, Header: like.Header, Options: like.Options}, err
 }
 
 // Erase cancels a job if it is unfinished, and removes its body, result, logs and summary. Its id stays known. It needs the

@@ -43,6 +43,7 @@ func TestPythonPackage(t *testing.T) {
 	runToEnd(t, pythonScript(t, "python/test_handler.py"))
 	runToEnd(t, pythonScript(t, "python/test_kinds.py"))
 	runToEnd(t, pythonScript(t, "python/test_testing.py"))
+	runToEnd(t, pythonScript(t, "python/test_tasks.py"))
 }
 
 func TestPythonPackageWithAiohttp(t *testing.T) {
@@ -54,6 +55,17 @@ func TestTypeScriptPackage(t *testing.T) {
 	t.Parallel()
 	runToEnd(t, nodeScript(t, "typescript/workpull.test.mjs"))
 	runToEnd(t, nodeScript(t, "typescript/testing.test.mjs"))
+	runToEnd(t, nodeScript(t, "typescript/kinds.test.mjs"))
+}
+
+func TestCompilerFindsMistakesInKinds(t *testing.T) {
+	t.Parallel()
+	tsc := programs.Need(t, programs.TSC, programs.Node)[0]
+	source := nodeScript(t, "testdata/mistakes.mts").Args[2]
+	if err := os.Symlink(filepath.Join(tsc, "../../zod"), filepath.Join(project.folder, "node_modules/zod")); !os.IsExist(err) {
+		require.NoError(t, err)
+	}
+	runToEnd(t, inProject(tsc, "--noEmit", "--strict", "--skipLibCheck", "--target", "es2022", "--module", "node16", source))
 }
 
 // npm cannot install a subfolder of a repository, so the root has a package.json too.

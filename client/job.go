@@ -22,6 +22,8 @@ import (
 type Job struct {
 	// ID names the job. An id that the producer knows creates no second job. Empty means a generated one.
 	ID string
+	// Kind chooses the handler's function and the lane. It travels as the header kind. Empty means Options.Kind.
+	Kind string
 	// Body reaches the handler unchanged.
 	Body []byte
 	// JSON, in place of Body, is encoded with encoding/json. ContentType then defaults to application/json.
@@ -29,7 +31,7 @@ type Job struct {
 	// ContentType and Header reach the handler, with the names in lower case.
 	ContentType string
 	Header      map[string]string
-	// Options say when and how the job runs. Options.Kind is sent as the header kind, unless Header has that.
+	// Options say when and how the job runs. A kind in Header goes before Options.Kind.
 	Options job.Options
 }
 
@@ -51,6 +53,12 @@ func (j Job) complete() (Job, error) {
 		}
 		j.Body, j.ContentType = bytes.TrimSpace(text.Bytes()), cmp.Or(j.ContentType, "application/json")
 	}
+	for name, value := range j.Header {
+		if j.Kind != "" && j.Kind != value && strings.EqualFold(name, joboption.KindHeader) {
+			return j, fmt.Errorf("the job has the kind %.64q, and %.64q in its header; wanted one kind", j.Kind, value)
+		}
+	}
+	j.Options.Kind = cmp.Or(j.Kind, j.Options.Kind)
 	j.Header, j.Options.Kind = j.headerWithKind(), "" // a producer refuses the kind as an option
 	j.Options.Set = 0                                 // the options may be those of a job.Info
 	for name, values := range j.requestHeader() {

@@ -228,7 +228,8 @@ export class Client {
   async like(id: string, options?: CallOptions): Promise<Job & { body: Uint8Array }> {
     type Copy = Omit<Job, "json" | "body" | "headers"> & { base64: string; header?: Record<string, string> };
     const { base64, header, ...job } = await this.#read<Copy>(`${pathOf(id)}/copy`, "base64", describe(id), signalOf(options));
-    return { ...job, headers: header ?? {}, body: fromLatin1(atob(base64)) };
+    const { kind, ...headers } = header ?? {};
+    return { ...job, ...(kind ? { kind } : {}), headers, body: fromLatin1(atob(base64)) };
   }
 
   /** Cancels a job if it is unfinished, and removes its body, result, logs and summary. It needs the role Operate. */

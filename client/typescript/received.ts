@@ -15,6 +15,7 @@ let utf8: TextDecoder | undefined; // some runtimes that only submit jobs lack t
 
 export class ReceivedJob implements RunningJob {
   readonly id: string;
+  readonly kind?: string;
   readonly attempt: number;
   readonly lastAttempt: boolean;
   readonly after?: string;
@@ -57,6 +58,7 @@ export class ReceivedJob implements RunningJob {
       if (name.startsWith(prefix)) this.headers[name.slice(prefix.length)] = value;
       else if (name === "traceparent" || name === "tracestate") this.trace[name] = value;
     }
+    this.kind = this.headers.kind;
   }
 
   /** It is read from an id such as digest@2027-03-01T01:00:00Z. */

@@ -12,7 +12,7 @@ import type { Job, PeriodicJob, Receipt, Schedule } from "./types";
 const batchJobs = 1000;
 const batchBytes = 512 << 10;
 const maxHeaders = 64;
-const jobFields = ["json", "body", "id", "contentType", "headers", ...optionNames];
+const jobFields = ["json", "body", "kind", "id", "contentType", "headers", ...optionNames];
 /** A line without a content type has that of its kind. */
 export const usualTypes = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" };
 const noHeaders = {};
@@ -51,6 +51,11 @@ export class Submission {
     this.body = typeof body === "string" ? body : new Uint8Array(body);
     this.contentType = job.contentType ? checkValue("contentType", job.contentType) : usualTypes[this.kind];
     this.header = job.headers === undefined ? noHeaders : checkHeaders(job.headers);
+    if (job.kind !== undefined) {
+      const kind = checkValue("kind", job.kind).trim();
+      this.header = { kind, ...this.header };
+      need(kind !== "" && this.header.kind === kind, "the kind is empty, or the headers have another; wanted one kind");
+    }
     // As a header of the request, it would be doubled by the instrumentation of HTTP, and a producer would ignore both.
     const trace = traced && !this.header.traceparent ? currentTrace() : undefined;
     if (trace && Object.keys(this.header).length <= maxHeaders - 2) this.header = { ...this.header, ...trace };

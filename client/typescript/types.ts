@@ -2,6 +2,8 @@
 
 /** A job to submit, with either `json` or `body`. */
 export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8Array; json?: undefined }) & {
+  /** Chooses the handler's function and the lane. It travels as the header `kind`. */
+  kind?: string;
   /** The default is a generated id. */
   id?: string;
   contentType?: string;
@@ -18,7 +20,7 @@ export type Job = ({ json: unknown; body?: undefined } | { body: string | Uint8A
   maxAttempts?: number;
   priority?: "high" | "normal" | "low";
   group?: string;
-  /** Without it, the header `kind` decides. */
+  /** Without it, the kind decides. */
   lane?: string;
   /** The job replaces a waiting one with this key, and waits for a running one. */
   uniqueKey?: string;

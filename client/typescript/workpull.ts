@@ -10,6 +10,7 @@ export import Client = client.Client;
 export { batched, type BatchFunction, type BatchOptions } from "./batched";
 export { BatchError, IdTakenError, RefusedError, UnavailableError, WorkpullError } from "./errors";
 export { byKind, type Handler, type Hook, withBody } from "./handler";
+export { defineKinds, type Handlers, type JobOptions, type Kind, type Kinds, type KindsClient, type Schema, type Submitted, unchecked } from "./kinds";
 export { Broken, Dead, Snooze, Unavailable } from "./outcomes";
 export { setProgress } from "./progress";
 export { currentJob, outsideJob } from "./run";

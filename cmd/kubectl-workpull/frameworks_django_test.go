@@ -140,3 +140,13 @@ func TestFrameworksKeepDjangosConnectionsUsable(t *testing.T) {
 		})
 	}
 }
+
+func TestFrameworksTestDjangosTasksWithoutAProducer(t *testing.T) {
+	const page, heading = "django.md", "Test without a Producer"
+	a := newApplication(t, 1)
+	a.withDatabase("")
+	a.withBackend(printed(t, page, heading, "python"))
+	a.write("shop/counting.py", printed(t, page, "Debounce and join tasks", "python"))
+	a.write("printed_test.py", printedWith(t, page, "class CountTest"))
+	a.run("python3 check_fake.py")
+}

@@ -274,16 +274,16 @@ def send(job):
 func TestFrameworksSubmitFollowUpJobs(t *testing.T) {
 	a := newApplication(t, 1)
 	a.write("worker.py", printed(t, "submit-jobs.md", "Submit follow-up jobs from a handler", "python"))
-	p := start(t, a.dir, `--run=mailers=until [ -s url ]; do sleep 0.1; done; MAILS_URL=$(cat url) exec python3 worker.py`)
+	p := start(t, a.dir, `--run=mailers=until [ -s url ]; do sleep 0.1; done; WORKPULL_URL=$(cat url) exec python3 worker.py`)
 	url := p.url()
-	p.do(`submit jobs --id news-0 --header kind=mail -d '"ann"'`)
+	p.do(`submit jobs --id news-0 --kind mail -d '{"to":"ann"}'`)
 	p.do("cancel jobs news-0")
 	a.write("url", url)
-	p.submitKind("news", "newsletter", `["ann", "bob"]`, nil)
+	p.submitKind("news", "newsletter", `{"recipients": ["ann", "bob"]}`, nil)
 	p.awaitJob("news", "confirmed")
 	p.awaitLog("Sending a mail to bob\n")
-	p.submitKind("other-0", "mail", `"eve"`, nil)
-	p.submitKind("other", "newsletter", `["ann"]`, nil)
+	p.submitKind("other-0", "mail", `{"to":"eve"}`, nil)
+	p.submitKind("other", "newsletter", `{"recipients": ["ann"]}`, nil)
 	require.Contains(t, p.awaitJob("other", "dead").Reason, `IdTakenError: the id "other-0" belongs to a job with another body`)
 }
 
@@ -344,4 +344,13 @@ def model(texts):
 	require.Regexp(t, `a batch of 1[56]\n`, p.log(), "one of the 16 may be the canceled job")
 	p.submitKind("bad", "", "x", nil)
 	require.Contains(t, p.awaitJob("bad", "dead").Reason, "ValueError")
+}
+
+// mypy checks the same file in make lint.
+func TestFrameworksPyrightFindsMistakesInTasks(t *testing.T) {
+	a := newApplication(t, 1)
+	source, err := os.ReadFile("../../client/testdata/mistakes.py")
+	require.NoError(t, err)
+	a.write("mistakes.py", string(source))
+	require.Contains(t, a.run("pyright mistakes.py"), "0 errors")
 }

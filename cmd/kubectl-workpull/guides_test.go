@@ -28,7 +28,7 @@ ln -s "$WORKPULL/client/python/workpull" .`)
 		tsc := programs.Need(t, programs.TSC, programs.Node, programs.NPM)[0]
 		modules := guide.Quote(filepath.Dir(filepath.Dir(tsc)))
 		followOnLaptop(t, "typescript", "npm install", `mkdir src node_modules
-ln -s `+modules+`/{.bin,@types} node_modules
+ln -s `+modules+`/{.bin,@types,zod} node_modules
 ln -s "$WORKPULL/client/typescript" node_modules/workpull`)
 	})
 }

@@ -31,7 +31,7 @@ func newKitchen(t *testing.T, producerFields string) kitchen {
 	require.NoError(t, os.CopyFS(k.app.dir, os.DirFS("testdata/recipes")))
 	k.app.write("fan_out.py", printed(t, "joins.md", "Fan out, and join the results", "python"))
 	k.app.write("webhook.py", printed(t, "joins.md", "Call a webhook when a job ends", "python"))
-	k.plugin = start(t, k.app.dir, "--run=mailers=until [ -s url ]; do sleep 0.1; done; export JOBS_URL=$(cat url) WEBHOOK_ORIGINS="+k.hook.URL+
+	k.plugin = start(t, k.app.dir, "--run=mailers=until [ -s url ]; do sleep 0.1; done; export JOBS_URL=$(cat url) WORKPULL_URL=$(cat url) WEBHOOK_ORIGINS="+k.hook.URL+
 		"; "+withPackage(t, k.app.dir, "recipes_worker.py"))
 	k.app.write("url", k.url())
 	return k
@@ -44,12 +44,11 @@ func skipLongRecipe(t *testing.T) {
 	}
 }
 
-// python runs code that has a client called jobs, and returns the words that it prints.
+// python runs code that has tasks and their client, which is called jobs, and returns the words that it prints.
 func (k kitchen) python(code string) []string {
 	k.t.Helper()
-	const imports = "import os\nfrom datetime import *\nfrom workpull import *\njobs = Client(os.environ['JOBS_URL'])\n"
-	code = strings.ReplaceAll(code, "http://app", k.url())
-	return strings.Fields(k.app.run("JOBS_URL=" + k.url() + " python3 -c " + guide.Quote(imports+code)))
+	const imports = "from datetime import *\nfrom workpull import *\ntasks = Tasks()\njobs = tasks.client\n"
+	return strings.Fields(k.app.run("JOBS_URL=" + k.url() + " WORKPULL_URL=" + k.url() + " python3 -c " + guide.Quote(imports+code)))
 }
 
 // pasteAll runs the commands of a block, and returns the last one's output.
@@ -98,7 +97,7 @@ func TestRecipeOfAFanOut(t *testing.T) {
 	require.Contains(t, submit("doc-9"), `{"words":0,"failed":["doc-9-0","doc-9-1","doc-9-2"]}`)
 	repair()
 	k.python(`jobs.redrive_all(tag="doc-9")
-jobs.submit(Job(id="again", json={}, headers={"kind": "total"}, after="doc-9"))`)
+jobs.submit(Job(id="again", json={}, kind="total", after="doc-9"))`)
 	k.requireResult("again", `{"words":3,"failed":["doc-9-1"]}`, jsonType)
 
 	// The first cancellation drops the dead page.
@@ -133,7 +132,7 @@ func TestRecipesOfADebounce(t *testing.T) {
 	skipLongRecipe(t)
 	k := newKitchen(t, "")
 	soon := printedWith(t, "unique.md", "def reindex_soon")
-	eachMinute := strings.Replace(soon, "    jobs.submit(", "    "+printedWith(t, "unique.md", "second=0")+"    jobs.submit(", 1)
+	eachMinute := strings.Replace(soon, "    reindex.with", "    "+printedWith(t, "unique.md", "second=0")+"    reindex.with", 1)
 	eachMinute = strings.Replace(eachMinute, "run_at=timedelta(seconds=10)", "run_at=run_at", 1)
 	require.Contains(t, eachMinute, "run_at=run_at")
 
@@ -143,8 +142,8 @@ func TestRecipesOfADebounce(t *testing.T) {
 		edits++
 		defer k.occupy(fmt.Sprint("hold-", edits))()
 		ids := k.python(recipe + `
-ids, submit = [], jobs.submit
-jobs.submit = lambda job: ids.append(submit(job).id)
+ids, submit, tasks.client = [], jobs.submit, jobs
+jobs.submit = lambda job: (receipt := submit(job), ids.append(receipt.id))[0]
 for _ in range(3):
     reindex_soon(7)
 try:
@@ -184,9 +183,9 @@ func TestRecipesOfSchedules(t *testing.T) {
 		}
 		k.awaitJob(firstMatch(t, paste("--run digest"), `(digest@\S+) accepted`), "confirmed")
 	}
-	makeAndRemove := strings.Replace(printedWith(t, "schedules.md", "jobs.unschedule"), "jobs.unschedule",
+	makeAndRemove := strings.Replace(printedWith(t, "schedules.md", "client.unschedule"), "tasks.client.unschedule",
 		"print(len(list(jobs.list_periodic('report-'))))\njobs.unschedule", 1) + "print(len(list(jobs.list_periodic('report-'))))\n"
-	require.Equal(t, strings.Fields("1 0  1 0  1 0"), k.python("class user: id = 7\n"+strings.Repeat(makeAndRemove, 3)))
+	require.Equal(t, strings.Fields("1 0  1 0  1 0"), k.python("class user: id = 7\n@tasks.task\ndef report(user): pass\n"+strings.Repeat(makeAndRemove, 3)))
 
 	repair := k.breaks("digest")
 	dead := firstMatch(t, paste("--run digest"), `(digest@\S+) accepted`)
@@ -214,7 +213,7 @@ func TestRecipeOfARecurringFanOut(t *testing.T) {
 	night("3", `{"words":0,"failed":["RUN-0","RUN-1","RUN-2"]}`)
 	repair()
 	k.python(`jobs.redrive_all(tag="night")
-jobs.submit(Job(id="again", json={}, headers={"kind": "total"}, after="night"))`)
+jobs.submit(Job(id="again", json={}, kind="total", after="night"))`)
 	k.requireResult("again", whole, jsonType)
 	night("3", whole)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/workpull/operator/internal/display"
 	"github.com/workpull/operator/internal/httpapi"
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/plugin/jobfile"
@@ -29,6 +30,7 @@ type submitFlags struct {
 	connection
 	limit                             waitLimit
 	files, data, headers              []string
+	kind                              string
 	header                            jobfile.Header
 	naming                            submit.Naming
 	dryRun, allowEmpty, refuseChanged bool
@@ -76,11 +78,11 @@ headers and options, but no tag and no times. --set, -d and other flags change i
 		Example: `  kubectl workpull submit mails -d '{"to":"ann"}' --wait
   kubectl workpull submit -f prompts.csv --dry-run
   kubectl workpull submit pictures -f prompts.csv --results out.csv
-  kubectl workpull submit mails -f mails.csv --header kind=welcome --id order --id-prefix mail-
+  kubectl workpull submit mails -f mails.csv --kind welcome --id order --id-prefix mail-
   kubectl workpull submit mails -f offers.csv --run-at 8h --deadline 12h --priority low
   kubectl workpull submit mails -f invoices.csv --group-by tenant
   kubectl workpull submit scans -f pages.csv --tag scan-7
-  kubectl workpull submit scans -d '{"scan":7}' --header kind=assemble --after scan-7
+  kubectl workpull submit scans -d '{"scan":7}' --kind assemble --after scan-7
   kubectl workpull submit search -d '{"doc":7}' --unique-key reindex-7 --run-at 10s
   kubectl workpull submit exports --like export-4712 --set format=csv
   ls photos | kubectl workpull submit thumbnails -f - --format lines`,
@@ -100,6 +102,7 @@ headers and options, but no tag and no times. --set, -d and other flags change i
 	flags.StringVar(&f.naming.Prefix, "id-prefix", "", "`text` to put before each id")
 	flags.BoolVar(&f.naming.Stable, "stable-ids", false, "make ids from the payloads alone, so that they stay when the file is edited")
 	flags.BoolVar(&f.refuseChanged, "refuse-changed", false, "with --results, refuse a row that would run under another id")
+	flags.StringVar(&f.kind, "kind", "", "`kind` of each job, which chooses the handler's function and the lane")
 	flags.StringArrayVar(&f.headers, "header", nil, "`name=value` of a header that the handler gets with each job; can be repeated")
 	for _, option := range optionFlags {
 		flags.String(option.name, "", option.usage)
@@ -129,6 +132,20 @@ headers and options, but no tag and no times. --set, -d and other flags change i
 	return f.attach(command, nothing, f.run)
 }
 
+// parseHeader returns the headers of each job, among which its kind travels.
+func (f *submitFlags) parseHeader() (jobfile.Header, error) {
+	header, err := jobfile.ParseHeader(f.headers)
+	switch _, twice := header[joboption.KindHeader]; {
+	case err != nil || !f.flags.Changed("kind"):
+		return header, err
+	case twice:
+		return nil, errors.New("--kind and --header both name the kind: want only --kind")
+	case strings.TrimSpace(f.kind) == "":
+		return nil, errors.New("--kind is empty: want a value, or no such flag")
+	}
+	return jobfile.ParseHeader(append(f.headers, joboption.KindHeader+"="+f.kind))
+}
+
 func (f *submitFlags) check() (err error) {
 	if err := f.checkLike(); err != nil {
 		return err
@@ -153,7 +170,7 @@ func (f *submitFlags) check() (err error) {
 	if err := f.limit.check(f.wait || f.results != "", "--wait or --results with it, or --job-timeout to limit each attempt"); err != nil {
 		return err
 	}
-	if f.header, err = jobfile.ParseHeader(f.headers); err != nil {
+	if f.header, err = f.parseHeader(); err != nil {
 		return err
 	}
 	if err := f.checkResultsPath(); err != nil {

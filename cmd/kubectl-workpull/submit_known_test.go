@@ -19,7 +19,7 @@ func TestARowNeverGetsTheAnswerToOtherWork(t *testing.T) {
 	p.write("tuesday.csv", "id,q\nk1,tuesday\n")
 	const submit, monday, tuesday = "kubectl workpull submit jobs --url $URL ", "-f monday.csv --id id ", "-f tuesday.csv --id id "
 	const modelA, modelB = monday + "--id-prefix m- --header model=-a ", monday + "--id-prefix m- --header model=-b "
-	const compared = monday + "--id-prefix c- --header kind=a --group red " // by the producer
+	const compared = monday + "--id-prefix c- --kind a --group red " // by the producer
 	changeMachine := func() {
 		require.NoError(t, os.RemoveAll(filepath.Join(p.command.Dir, ".workpull", "jobs", "kubectl-workpull")))
 	}

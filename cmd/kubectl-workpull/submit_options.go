@@ -31,7 +31,7 @@ var optionFlags = []optionFlag{
 	{joboption.MaxAttempts(), "max-attempts", "`number` of failed attempts after which a job is dead"},
 	{joboption.Priority(), "priority", "`priority` among waiting jobs: high, normal or low"},
 	{joboption.Group(), "group", "`name` of the group, such as a tenant; groups take turns"},
-	{joboption.Lane(), "lane", "`name` of the lane; without it, the header kind decides"},
+	{joboption.Lane(), "lane", "`name` of the lane; without it, the kind decides"},
 	{joboption.UniqueKey(), "unique-key", "`key` of which one job runs at a time; a new job replaces the waiting one of its kind and group"},
 	{joboption.Tag(), "tag", "`tag` by which jobs are listed, counted, canceled and waited for"},
 	{joboption.After(), "after", "run only when no job with this `tag` is unfinished"},

@@ -96,9 +96,12 @@ func inheritedEnv() []string {
 	})
 }
 
+// clientURL is the variable in which Python's tasks find their Producer.
+const clientURL = "WORKPULL_URL"
+
 // reserved reports whether a variable configures the runtime. KUBERNETES_SERVICE_HOST makes it look for its pod.
 func reserved(name string) bool {
-	return strings.HasPrefix(name, "WORKPULL_") && name != node.LogLevel || name == "KUBERNETES_SERVICE_HOST"
+	return strings.HasPrefix(name, "WORKPULL_") && name != node.LogLevel && name != clientURL || name == "KUBERNETES_SERVICE_HOST"
 }
 
 func (m *machine) checkEnv() error {

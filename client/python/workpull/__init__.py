@@ -7,14 +7,16 @@ from . import _claim
 from ._types import (BatchError, Counts, Erasure, IdTakenError, Job, JobInfo, JobOutcome, KindStatus, LaneStatus, Log, Periodic, Progress,
                      Receipt, RefusedError, Result, RunOutcome, Stats, StatsRow, Status, Step, Timeline, UnavailableError, WorkpullError)
 
-__all__ = ["AsyncClient", "BatchError", "Broken", "Canceled", "Client", "Counts", "Dead", "Erasure", "IdTakenError", "Job", "JobInfo",
-           "JobOutcome", "KindStatus", "LaneStatus", "Log", "Periodic", "Progress", "Receipt", "RefusedError", "Result", "RunOutcome",
-           "RunningJob", "Snooze", "Stats", "StatsRow", "Status", "Step", "Timeline", "Unavailable", "UnavailableError", "WorkpullError",
-           "batched", "by_kind", "current_job", "outside_job", "serve", "serve_async"]
+__all__ = ["AsyncClient", "AsyncTask", "BatchError", "Broken", "Canceled", "Client", "Counts", "Dead", "Erasure", "IdTakenError", "Job",
+           "JobInfo", "JobOutcome", "KindStatus", "LaneStatus", "Log", "Periodic", "Progress", "Receipt", "RefusedError", "Result",
+           "RunOutcome", "RunningJob", "Snooze", "Stats", "StatsRow", "Status", "Step", "Submitted", "Submitter", "Task", "Tasks",
+           "Timeline", "Unavailable", "UnavailableError", "WorkpullError", "batched", "by_kind", "current_job", "outside_job", "serve",
+           "serve_async"]
 
 # A client needs neither asyncio nor logging, and a worker needs no http.client. Importing them is most of a program's start.
 _LAZY = {"AsyncClient": "_async_client", "Client": "_client", "by_kind": "_kinds", "outside_job": "_spawning", "serve": "_serve",
          "serve_async": "_serve", "batched": "_batched",
+         **dict.fromkeys(["AsyncTask", "Submitted", "Submitter", "Task", "Tasks"], "_tasks"),
          **dict.fromkeys(["Broken", "Canceled", "Dead", "RunningJob", "Snooze", "Unavailable", "current_job"], "_handler")}
 
 if TYPE_CHECKING:
@@ -25,6 +27,7 @@ if TYPE_CHECKING:
     from ._kinds import by_kind
     from ._serve import serve, serve_async
     from ._spawning import outside_job
+    from ._tasks import AsyncTask, Submitted, Submitter, Task, Tasks
 else:
     def __getattr__(name: str) -> object:
         if name not in _LAZY:

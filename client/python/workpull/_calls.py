@@ -152,7 +152,9 @@ class Calls:
 
     def like(self, id: str) -> Steps[Job]:
         line = yield from self._read(job_path(id) + "/copy", "base64")
-        return Job(body=base64.b64decode(line["base64"]), content_type=line.get("contentType"), headers=line.get("header"),
+        headers = line.get("header") or {}
+        kind = headers.pop("kind", None) or None
+        return Job(body=base64.b64decode(line["base64"]), content_type=line.get("contentType"), kind=kind, headers=headers or None,
                    timeout=parse_duration(line.get("timeout", "")) or None, max_attempts=line.get("maxAttempts"),
                    priority=line.get("priority"), group=line.get("group"), lane=line.get("lane"), unique_key=line.get("uniqueKey"),
                    after=line.get("after"))

@@ -7,8 +7,8 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import datetime, timedelta
-from functools import partial
-from typing import TypeVar, cast
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from ._arguments import Bound
 from ._calls import Calls, Outcome, Page, Pause, Steps, advance
@@ -17,6 +17,9 @@ from ._transport import Transport
 from ._turns import Turn, Turns
 from ._types import Counts, Erasure, Job, JobInfo, JobOutcome, Log, Periodic, Receipt, Result, Stats, Status, Timeline
 from ._worker_job import reader
+
+if TYPE_CHECKING:
+    from ._async_client import AsyncClient
 
 _T = TypeVar("_T")
 
@@ -34,6 +37,8 @@ class Client:
         self._calls = Calls(retry_for, request_timeout)
         self._http = Transport(Endpoint(url, self._calls.timeout, headers, ssl_context, token, token_file))
         self._turns = Turns()
+        self._settings: dict[str, Any] = {"url": url, "retry_for": retry_for, "request_timeout": request_timeout, "headers": headers,
+                                          "ssl_context": ssl_context, "token": token, "token_file": token_file}
 
     def submit(self, job: Job) -> Receipt:
         """Submit a job, and return when it is accepted. It is sent after the client's earlier calls with its unique key."""
@@ -166,6 +171,13 @@ class Client:
 
     def __exit__(self, *_: object) -> None:
         self.close()
+
+    @cached_property
+    def _async_client(self) -> "AsyncClient":
+        """A client with the same settings, for the async calls of tasks."""
+        from ._async_client import AsyncClient
+
+        return AsyncClient(**self._settings)
 
     def _items(self, page: Callable[[str], Page[_T]]) -> Iterator[_T]:
         after = ""

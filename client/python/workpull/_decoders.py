@@ -62,12 +62,12 @@ _ARRAYS = list, Sequence, tuple, set, frozenset
 
 def body_decoder(hint: Any, names: _hints.Names) -> Callable[[RunningJob], object]:
     """Raise a TypeError for a type that JSON cannot carry, so that it is refused before the first job."""
-    decoders = _Decoders()
+    decoders = Decoders()
     decode = decoders.of(hint, names)
-    return lambda job: decode(parse_body(job, Number if decoders.needs_digits else float), "the body", Fit())
+    return lambda job: decode(parse_body(job, decoders.parse_float), "the body", Fit())
 
 
-class _Decoders:
+class Decoders:
     """Makes the decoders for one type of body."""
 
     def __init__(self) -> None:
@@ -75,6 +75,10 @@ class _Decoders:
         self._has_choice = False  # a union needs to know how a record fits
         self._records: dict[type, Decoder] = {}  # a record can contain itself
         self._aliases: list[tuple[object, Decoder]] = []  # not every type can be hashed
+
+    @property
+    def parse_float(self) -> Callable[[str], float]:
+        return Number if self.needs_digits else float
 
     def of(self, hint: Any, names: _hints.Names) -> Decoder:
         hint = type(None) if hint is None else hint

@@ -40,7 +40,7 @@ class Stored:
 
     @property
     def work(self) -> object:
-        return self.is_run or (self.job.headers.get("kind"), self.options.get("group"))
+        return self.is_run or (self.job.kind, self.options.get("group"))
 
     def covers(self, old: Stored) -> bool:
         """Whether this job does the work of an earlier one with its key."""

@@ -150,6 +150,11 @@ class RunningJob:
         return RunningJob, (), {field.name: getattr(self, field.name) for field in dataclasses.fields(self)}
 
     @property
+    def kind(self) -> str:
+        """The job's kind, which travels as the header "kind". It is empty if the job has none."""
+        return self.headers.get("kind", "")
+
+    @property
     def due(self) -> datetime | None:
         """The time in UTC for which this run of a periodic entry was due. It is None for other jobs."""
         return due_time(self.id)
@@ -284,6 +289,13 @@ class Answer(NamedTuple):
     result_error: str = ""  # why a job that is done has no result
 
 
+@dataclasses.dataclass(slots=True)
+class Exact:
+    """A result that is encoded like a body, so that its own type can be made of it again."""
+
+    value: object
+
+
 CANCELED = Answer(500, b"the job is canceled")
 _NO_RESULT = Answer(200, content_type="")
 
@@ -304,7 +316,7 @@ def answer_to_result(job: RunningJob, value: object) -> Answer:
             if not isinstance(value.body, bytes) or not value.content_type.isprintable():
                 raise TypeError("a Result needs bytes, and a content type of one line")
             return Answer(200, value.body, value.content_type)
-        return Answer(200, _json.encode_result(value), "application/json")
+        return Answer(200, _json.encode(value.value) if isinstance(value, Exact) else _json.encode_result(value), "application/json")
     except _json.NotAwaited:
         raise Dead("the handler has returned a coroutine inside another value, and that work has not run; wanted an await") from None
     except Exception as error:

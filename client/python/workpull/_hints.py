@@ -34,13 +34,13 @@ def module_names(definition: Any) -> Names:
     return getattr(inspect.getmodule(definition), "__dict__", {})
 
 
-def of_parameter(function: Any, parameter: inspect.Parameter) -> tuple[Any, Names]:
-    if parameter.annotation is parameter.empty:
+def of_annotation(function: Any, annotation: Any) -> tuple[Any, Names]:
+    if annotation is inspect.Signature.empty:
         return Any, {}
     while isinstance(function, functools.partial):
         function = function.func
     names = getattr(inspect.unwrap(function), "__globals__", None) or module_names(function)
-    return resolve(parameter.annotation, names), names
+    return resolve(annotation, names), names
 
 
 def of_field(record: type, name: str) -> tuple[Any, Names]:

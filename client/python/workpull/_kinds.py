@@ -26,7 +26,7 @@ def by_kind(handlers: Mapping[str, Callable[..., object]]) -> Handler:
     wanted = "wanted one of " + ", ".join(map(show, sorted(known)))
 
     def dispatch(job: RunningJob) -> object:
-        if not (kind := job.headers.get("kind")):
+        if not (kind := job.kind):
             raise Failure(f'the job has no header "kind"; {wanted}')
         if kind not in known:
             raise Failure(f"unknown kind {show(kind)}; {wanted}")
@@ -50,6 +50,8 @@ def is_async(function: Callable[..., object]) -> bool:
 
 def as_handler(function: Callable[..., object]) -> Handler:
     """Return a function of the job alone. If the function needs a second argument, that is the decoded body."""
+    if handler := _of_tasks(function):
+        return handler
     try:
         with suppress(ValueError):  # some functions in C have no signature
             _hints.signature(function, follow_wrapped=False).bind(None)
@@ -63,11 +65,19 @@ def as_handler(function: Callable[..., object]) -> Handler:
     return handle_async if is_async(function) else handle
 
 
+def _of_tasks(function: object) -> Handler | None:
+    """Return the handler of a task or of a Tasks."""
+    make: Callable[[object], Handler] | None = getattr(type(function), "_workpull_handler", None)
+    return make(function) if make else None
+
+
 def _with_body(invalid: str, function: Callable[..., object]) -> Handler:
+    if handler := _of_tasks(function):
+        return handler
     try:
         if not (parameter := _body_parameter(_hints.signature(function))):
             return function
-        decode = body_decoder(*_hints.of_parameter(function, parameter))
+        decode = body_decoder(*_hints.of_annotation(function, parameter.annotation))
     except (AttributeError, NameError) as error:
         raise TypeError(f"{invalid}: {error}; wanted the body's types defined in the module, and not under TYPE_CHECKING") from None
     except (RecursionError, TypeError) as error:

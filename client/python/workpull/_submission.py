@@ -41,6 +41,8 @@ class Submission:
         self.id = new_job_id() if job.id is None else check_new_id(job.id)
         self.content_type = check_value("content_type", job.content_type or content_type)
         self.header = check_headers(job.headers)
+        if job.kind is not None and (not (kind := check_value("kind", job.kind)) or self.header.setdefault("kind", kind) != kind):
+            raise ValueError(f"the kind is {job.kind!r:.100}; wanted one that is not empty, and no other in the headers")
         options = {
             "runAt": format_time("run_at", job.run_at),
             "startBy": format_time("start_by", job.start_by),

@@ -18,6 +18,7 @@ class Job:
 
     json: Any = ...  # None is JSON's null
     body: str | bytes | None = None
+    kind: str | None = None  # chooses the handler's function and the lane; it travels as the header "kind"
     id: str | None = None
     content_type: str | None = None
     headers: Mapping[str, str] | None = None
@@ -28,7 +29,7 @@ class Job:
     max_attempts: int | None = None
     priority: Literal["high", "normal", "low"] | None = None
     group: str | None = None
-    lane: str | None = None  # without it, the header kind decides
+    lane: str | None = None  # without it, the kind decides
     unique_key: str | None = None  # the job replaces a waiting one with this key, and waits for a running one
     tag: str | None = None  # names a set of jobs
     after: str | None = None  # a tag; the job waits until all jobs with it have ended

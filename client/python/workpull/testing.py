@@ -147,7 +147,7 @@ class FakeClient(Client):
         self.submitted: list[Job] = []  # each new job, as it was given
         self.jobs: list[RunningJob] = []  # the same jobs, as a handler gets them
         self._handler, self._around = handler, around
-        self._store = FakeJobs()
+        self._store, self._async_client = FakeJobs(), FakeAsyncClient(self)
         self._entries: dict[str, tuple[Job, Periodic]] = {}
 
     def run_all(self) -> builtins.list[Outcome]:
@@ -176,7 +176,7 @@ class FakeClient(Client):
 
     def get(self, id: str) -> JobInfo:
         stored = self._find(id)
-        fields = {"id": id, "state": stored.state, "kind": stored.job.headers.get("kind"), **stored.options,
+        fields = {"id": id, "state": stored.state, "kind": stored.job.kind, **stored.options,
                   "resultError" if stored.state == "confirmed" else "reason": stored.reason,
                   "detail": stored.state == "dropped" and ("replaced" if stored.replaced_by else "canceled"),
                   "replacedBy": stored.replaced_by}

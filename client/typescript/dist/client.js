@@ -219,7 +219,8 @@ class Client {
      */
     async like(id, options) {
         const { base64, header, ...job } = await this.#read(`${(0, arguments_1.pathOf)(id)}/copy`, "base64", (0, pending_1.describe)(id), (0, arguments_1.signalOf)(options));
-        return { ...job, headers: header ?? {}, body: (0, bytes_1.fromLatin1)(atob(base64)) };
+        const { kind, ...headers } = header ?? {};
+        return { ...job, ...(kind ? { kind } : {}), headers, body: (0, bytes_1.fromLatin1)(atob(base64)) };
     }
     /** Cancels a job if it is unfinished, and removes its body, result, logs and summary. It needs the role Operate. */
     async erase(id, options) {

@@ -5,6 +5,7 @@ export declare class ReceivedJob implements RunningJob {
     #private;
     readonly body: Uint8Array;
     readonly id: string;
+    readonly kind?: string;
     readonly attempt: number;
     readonly lastAttempt: boolean;
     readonly after?: string;

@@ -14,6 +14,7 @@ let utf8; // some runtimes that only submit jobs lack the class
 class ReceivedJob {
     body;
     id;
+    kind;
     attempt;
     lastAttempt;
     after;
@@ -59,6 +60,7 @@ class ReceivedJob {
             else if (name === "traceparent" || name === "tracestate")
                 this.trace[name] = value;
         }
+        this.kind = this.headers.kind;
     }
     /** It is read from an id such as digest@2027-03-01T01:00:00Z. */
     get due() {

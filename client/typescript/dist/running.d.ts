@@ -2,6 +2,8 @@
 export interface RunningJob {
     /** The same in every run. */
     readonly id: string;
+    /** The job's kind, if it has one. */
+    readonly kind?: string;
     readonly attempt: number;
     /** A failure leaves the job no attempt. serve always sets it. */
     readonly lastAttempt?: boolean;

@@ -13,7 +13,7 @@ const tracing_1 = require("./tracing");
 const batchJobs = 1000;
 const batchBytes = 512 << 10;
 const maxHeaders = 64;
-const jobFields = ["json", "body", "id", "contentType", "headers", ...arguments_1.optionNames];
+const jobFields = ["json", "body", "kind", "id", "contentType", "headers", ...arguments_1.optionNames];
 /** A line without a content type has that of its kind. */
 exports.usualTypes = { json: "application/json", text: "text/plain; charset=utf-8", base64: "" };
 const noHeaders = {};
@@ -50,6 +50,11 @@ class Submission {
         this.body = typeof body === "string" ? body : new Uint8Array(body);
         this.contentType = job.contentType ? (0, arguments_1.checkValue)("contentType", job.contentType) : exports.usualTypes[this.kind];
         this.header = job.headers === undefined ? noHeaders : (0, arguments_1.checkHeaders)(job.headers);
+        if (job.kind !== undefined) {
+            const kind = (0, arguments_1.checkValue)("kind", job.kind).trim();
+            this.header = { kind, ...this.header };
+            (0, arguments_1.need)(kind !== "" && this.header.kind === kind, "the kind is empty, or the headers have another; wanted one kind");
+        }
         // As a header of the request, it would be doubled by the instrumentation of HTTP, and a producer would ignore both.
         const trace = traced && !this.header.traceparent ? (0, tracing_1.currentTrace)() : undefined;
         if (trace && Object.keys(this.header).length <= maxHeaders - 2)

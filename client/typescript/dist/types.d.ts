@@ -6,6 +6,8 @@ export type Job = ({
     body: string | Uint8Array;
     json?: undefined;
 }) & {
+    /** Chooses the handler's function and the lane. It travels as the header `kind`. */
+    kind?: string;
     /** The default is a generated id. */
     id?: string;
     contentType?: string;
@@ -22,7 +24,7 @@ export type Job = ({
     maxAttempts?: number;
     priority?: "high" | "normal" | "low";
     group?: string;
-    /** Without it, the header `kind` decides. */
+    /** Without it, the kind decides. */
     lane?: string;
     /** The job replaces a waiting one with this key, and waits for a running one. */
     uniqueKey?: string;

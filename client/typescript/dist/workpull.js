@@ -34,7 +34,7 @@ var __importStar = (this && this.__importStar) || (function () {
     };
 })();
 Object.defineProperty(exports, "__esModule", { value: true });
-exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.Unavailable = exports.Snooze = exports.Dead = exports.Broken = exports.withBody = exports.byKind = exports.WorkpullError = exports.UnavailableError = exports.RefusedError = exports.IdTakenError = exports.BatchError = exports.batched = exports.Client = void 0;
+exports.serve = exports.outsideJob = exports.currentJob = exports.setProgress = exports.Unavailable = exports.Snooze = exports.Dead = exports.Broken = exports.unchecked = exports.defineKinds = exports.withBody = exports.byKind = exports.WorkpullError = exports.UnavailableError = exports.RefusedError = exports.IdTakenError = exports.BatchError = exports.batched = exports.Client = void 0;
 const claim_1 = require("./claim");
 const client = __importStar(require("./client"));
 (0, claim_1.claimUnlessPlain)().catch(() => { }); // Deno can deny a client its variables
@@ -51,6 +51,9 @@ Object.defineProperty(exports, "WorkpullError", { enumerable: true, get: functio
 var handler_1 = require("./handler");
 Object.defineProperty(exports, "byKind", { enumerable: true, get: function () { return handler_1.byKind; } });
 Object.defineProperty(exports, "withBody", { enumerable: true, get: function () { return handler_1.withBody; } });
+var kinds_1 = require("./kinds");
+Object.defineProperty(exports, "defineKinds", { enumerable: true, get: function () { return kinds_1.defineKinds; } });
+Object.defineProperty(exports, "unchecked", { enumerable: true, get: function () { return kinds_1.unchecked; } });
 var outcomes_1 = require("./outcomes");
 Object.defineProperty(exports, "Broken", { enumerable: true, get: function () { return outcomes_1.Broken; } });
 Object.defineProperty(exports, "Dead", { enumerable: true, get: function () { return outcomes_1.Dead; } });

@@ -51,10 +51,16 @@ class Backend(BaseTaskBackend):
         if unknown := self.options.keys() - _OPTIONS:
             raise ImproperlyConfigured(f"{where} has the key {min(unknown)!r}; wanted only {', '.join(_OPTIONS)}")
         try:
-            self._clients = {queue: self._new_client(queue) for queue in self.queues or [None]}  # without QUEUES, any name is allowed
+            self._connect()
         except (TypeError, ValueError) as error:
             raise ImproperlyConfigured(f"{where} is invalid: {error}") from None
-        self._producers = {self._option("URL", queue): client for queue, client in self._clients.items()}
+
+    def _connect(self) -> None:
+        self._clients = {queue: self._new_client(queue) for queue in self.queues or [None]}  # without QUEUES, any name is allowed
+
+    def _producers(self) -> dict[str | None, Client]:
+        """Return a client for each URL."""
+        return {self._option("URL", queue): client for queue, client in self._clients.items()}
 
     def _new_client(self, queue: str | None) -> Client:
         options = {name.lower(): self._option(name, queue) for name in _CLIENT_OPTIONS}
@@ -97,7 +103,7 @@ class Backend(BaseTaskBackend):
 
     def unschedule(self, name: str) -> None:
         """Remove a periodic entry, if there is one."""
-        for client in self._producers.values():
+        for client in self._producers().values():
             client.unschedule(name)
 
     def get_result(self, result_id: str) -> Any:
@@ -106,7 +112,7 @@ class Backend(BaseTaskBackend):
         except (TypeError, ValueError) as error:
             raise TaskResultDoesNotExist(f"{result_id!r:.100} is not the id of a task: {error}") from None
         task = _results.task_of(result_id, self)  # neither the id of a periodic run nor one of with_options names its task
-        for client in [self.client(task.queue_name)] if task else self._producers.values():
+        for client in [self.client(task.queue_name)] if task else self._producers().values():
             try:
                 info = client.get(result_id)
                 return _results.of_job(task or self._task_of(client, result_id, info.get("kind")), info, client)
@@ -117,10 +123,11 @@ class Backend(BaseTaskBackend):
 
     def get_results(self, tag: str) -> Iterator[Any]:
         """Yield the result of each task with a tag. They are kept while a task waits for that tag, however long that takes."""
-        job, urls = current_job(), self.options["URL"]
+        job, urls = current_job(), self.options.get("URL")
         own = urls.get(job.headers.get("django-queue", DEFAULT_TASK_QUEUE_NAME)) if job and isinstance(urls, dict) else None
-        for url, client in self._producers.items():
-            for outcome in client.outcomes(tag, join=None if own in (None, url) else ""):  # other Producers do not know the running join
+        for url, client in self._producers().items():
+            join = None if own in (None, url) or not url else ""  # other Producers do not know the running join
+            for outcome in client.outcomes(tag, join=join):
                 yield _results.of_outcome(self._task_of(client, outcome.id, outcome.kind), outcome)
 
     def client(self, queue_name: str = DEFAULT_TASK_QUEUE_NAME) -> Client:
@@ -133,7 +140,7 @@ class Backend(BaseTaskBackend):
             raise _declared.ambiguous(task.module_path)
         # Unlike the option lane, this header may name a lane that the Producer lacks.
         queue = {} if task.queue_name == DEFAULT_TASK_QUEUE_NAME else {"django-queue": task.queue_name}
-        return Job(json={"args": args, "kwargs": kwargs, **_results.settings_of(task)}, headers={"kind": task.module_path} | queue,
+        return Job(json={"args": args, "kwargs": kwargs, **_results.settings_of(task)}, kind=task.module_path, headers=queue,
                    run_at=task.run_after and task.run_after.astimezone(),
                    priority="high" if task.priority > 0 else "low" if task.priority < 0 else None, **options_of(task) | options)
 

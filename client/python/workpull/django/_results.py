@@ -24,7 +24,7 @@ from .._types import JobInfo, JobOutcome, RefusedError
 from . import _declared
 
 _ID = re.compile(r"([0-9a-f]{8})-([0-9a-f]{4})-[0-9a-f-]{22}-([0-9a-f]{16})([0-9a-f]{8})")
-_REASON = re.compile(r"\d{3}: (\w+(?:\.[\w<>]+)+):[^\n]*\n(.*)", re.DOTALL)  # as reason_of writes it, after the agent's status
+_REASON = re.compile(r"(?:\d{3}: )?(\w+(?:\.[\w<>]+)+):[^\n]*\n(.*)", re.DOTALL)  # as reason_of writes it, after the agent's status
 _MAX_WITH_ARGUMENTS = 32 << 10  # bytes; a larger result lacks the arguments, so that they never displace the return value
 _NOT_KEPT = "the Producer kept no results when the task ended"
 _STATUSES = {"running": TaskResultStatus.RUNNING, "confirmed": TaskResultStatus.SUCCESSFUL, "dead": TaskResultStatus.FAILED,

@@ -28,10 +28,10 @@ _POSTGRESQL_CODES = "08", "53300", "57P"
 _MYSQL_CODES = 1040, 1053, 1152, 1927, 2002, 2003, 2005, 2006, 2013, 2055, 4031
 
 
-def handle(backend: Any, around: Hook | None, job: RunningJob) -> object:
-    path = job.headers.get("kind", "")
+def handle(backend: Any, around: Hook | None, job: RunningJob, in_thread: bool = True) -> object:
+    """Without in_thread, the queries of an async task run in the calling thread."""
     try:
-        task = _declared.find(path)
+        task = _declared.find(job.kind)
     except InvalidTask as error:  # a rollout may bring it
         raise Failure(str(error)) from None
     try:
@@ -42,7 +42,7 @@ def handle(backend: Any, around: Hook | None, job: RunningJob) -> object:
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         raise Dead(f"the body is invalid: {error!r}; wanted none, or an object with the array args and the object kwargs") from None
     run = _Attempt(backend, around, job, result).run
-    return sync_to_async(run)() if iscoroutinefunction(task.func) else run()
+    return sync_to_async(run)() if in_thread and iscoroutinefunction(task.func) else run()
 
 
 def _body_of(job: RunningJob) -> dict[str, Any]:

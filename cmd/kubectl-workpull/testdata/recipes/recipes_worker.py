@@ -3,12 +3,10 @@
 import os
 import time
 from typing import Any
-from unittest import mock
 
-from workpull import Dead, Job, RunningJob, by_kind, serve
+from workpull import Dead, RunningJob, by_kind, serve
 
-with mock.patch("workpull.serve"):
-    import fan_out
+import fan_out
 import webhook
 
 
@@ -24,20 +22,19 @@ def echo(job: RunningJob, body: Any) -> Any:
 
 def nightly(job: RunningJob) -> int:
     """Submit three pages with a fixed tag, and their total. Return how many outcomes this run reads itself."""
-    pages = [Job(id=f"{job.id}-{n}", json="two words", headers={"kind": "count"}, tag="night") for n in range(3)]
-    fan_out.jobs.submit_many([*pages, Job(id=f"{job.id}-total", json={}, headers={"kind": "total"}, after="night")])
-    return len(list(fan_out.jobs.outcomes("night")))
+    pages = [fan_out.count.with_options(id=f"{job.id}-{n}", tag="night").job("two words") for n in range(3)]
+    fan_out.tasks.client.submit_many([*pages, fan_out.total.with_options(id=f"{job.id}-total", after="night").job()])
+    return len(list(fan_out.tasks.client.outcomes("night")))
 
 
-kinds = by_kind({"split": fan_out.split, "count": fan_out.count, "total": fan_out.total, "webhook": webhook.call_webhook,
+kinds = by_kind({**fan_out.tasks.kinds, "webhook": webhook.call_webhook,
                  "hold": hold, "nightly": nightly, "reindex": echo, "mail": echo, "sync": echo, "digest": lambda job: "sent"})
 
 
 def handle(job: RunningJob) -> Any:
-    kind = job.headers.get("kind", "")
-    if os.path.exists(f"broken-{kind}"):
+    if os.path.exists(f"broken-{job.kind}"):
         raise Dead("it is broken")
-    return kinds(job) if kind else job.json()
+    return kinds(job) if job.kind else job.json()
 
 
 serve(handle)
