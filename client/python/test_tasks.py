@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import functools
 import inspect
 import logging
 import os
 import pickle
 import unittest
+from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
@@ -42,6 +44,23 @@ class Size:
 @dataclass
 class Cube(Size):
     depth: int = 0
+
+
+@dataclass
+class Doubled:
+    n: int
+
+    def __post_init__(self) -> None:
+        self.n *= 2
+
+
+apart = Tasks()
+
+
+@functools.cache
+@apart.task
+def wrapped() -> None:
+    pass
 
 
 class Color(Enum):
@@ -93,8 +112,9 @@ class TasksTest(unittest.TestCase):
 
     def test_a_value_that_would_change_is_refused_at_the_call(self) -> None:
         for hint, value, message in ((Any, NOON, "datetime, and would arrive as str"), (Any, {"a": [Decimal(1)]}, r'\["a"\]\[0\] is of'),
-                                     (dict[str, Any], {1: 2}, "keys of"), (Any, {1}, "set, and would"), (Any, Color.RED, "Color"),
+                                     (dict[str, Any], {1: 2}, "lose its key 1"), (Any, {1}, "set, and would"), (Any, Color.RED, "Color"),
                                      (Any, Size(1, NOON, Decimal(2)), "as dict"), (Size, Cube(1, NOON, Decimal(2), 3), "Cube, and would"),
+                                     (Doubled, Doubled(1), r'\["n"\] would arrive with another value'),
                                      (str, UUID(int=1), "UUID"), (int, "3", "wanted an integer"), (Any, object(), "JSON has no")):
             with self.subTest(value=value), self.assertRaisesRegex(TypeError, f'the call of the task "echo" is invalid: .*{message}'):
                 echo_of(hint).submit(value)
@@ -113,6 +133,23 @@ class TasksTest(unittest.TestCase):
 
         self.assertEqual(describe.submit(1, c=4).result(), describe(1, c=4))
         self.assertEqual(describe.submit(1, 2, 3, Decimal(4), job="j", at=NOON).result(), describe(1, 2, 3, Decimal(4), job="j", at=NOON))
+
+    def test_a_job_keeps_the_arguments_of_its_call(self) -> None:
+        numbers = [1, 2]
+        job = echo_of(list[int]).job(numbers)
+        numbers.clear()
+        self.assertEqual(job.json, {"value": [1, 2]})
+
+    def test_a_generator_takes_the_other_fields_of_a_row(self) -> None:
+        own = Tasks()
+        own.client = testing.FakeClient(own)
+
+        @own.task
+        def prices(name: str, **others: Decimal) -> Iterator[Decimal]:
+            yield from others.values()
+
+        self.assertEqual(prices.job("a", b=Decimal(1)).json, {"name": "a", "b": "1"})
+        self.assertEqual(next(prices.submit("a", b=Decimal("1.50")).result()), Decimal("1.50"))
 
     def test_results_that_are_no_json(self) -> None:
         own = Tasks()
@@ -186,6 +223,9 @@ class TasksTest(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "two tasks have the kind 'resize'", tasks.task(kind="resize"), len)
         self.assertRaisesRegex(ValueError, "wanted at most 200 bytes", own.task(kind="x" * 201), len)
         self.assertRaisesRegex(TypeError, "wanted a function, or only options", own.task, "mail")
+        self.assertRaisesRegex(ValueError, "has no name; wanted one as the option kind", own.task, functools.partial(len))
+        self.assertRaisesRegex(TypeError, "no option 'retries'; wanted only kind, ", own.task, retries=3)
+        self.assertRaisesRegex(TypeError, "a decorator above it", testing.run, apart, Job(body=""))
         self.assertRaisesRegex(TypeError, "wanted a workpull.Client", Tasks, "http://mails")
 
         @own.task

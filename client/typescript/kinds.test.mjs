@@ -66,6 +66,8 @@ test("the caller learns of a body that does not fit", async () => {
 test("a body or a result from elsewhere is checked", async () => {
   const { state, reason } = await runJob(handler, { kind: "mail", json: {} });
   assert.deepEqual([state, reason], ["dead", "the body is invalid: to: wanted a string"]);
+  const invalid = await runJob(defineKinds({ at: { result: unchecked() } }).handler({ at: () => [new Date(NaN)] }), { kind: "at", body: "" });
+  assert.deepEqual([invalid.state, invalid.result], ["confirmed", undefined]);
   const wrong = await app.client(new FakeClient(handler)).submit("mail", { to: "wrong" });
   await assert.rejects(wrong.result(), /the result does not fit the kind "mail": to: wanted a string/);
 });

@@ -3,7 +3,7 @@
 import { checkFields, need, optionNames } from "./arguments";
 import type { Client } from "./client";
 import { byKind, type Handler, quote } from "./handler";
-import { fromJson, toJson } from "./json";
+import { fromJson, toJson, typeOf } from "./json";
 import { Dead } from "./outcomes";
 import type { RunningJob } from "./running";
 import type { CallOptions, Job, JobOutcome, PeriodicJob, Receipt, Result } from "./types";
@@ -108,13 +108,13 @@ class Definitions {
   }
 
   handler(handlers: Record<string, KindFunction>): Handler {
-    for (const name of Object.keys(handlers)) this.#kind(name);
+    for (const [name, each] of Object.entries(handlers)) if (typeof each === "function") this.#kind(name);
     return byKind(Object.fromEntries([...this.#kinds].map(([name, kind]) => {
       need(typeof handlers[name] === "function", `the kind ${quote(name)} has no handler; wanted a function for each kind`);
       return [name, async (job: RunningJob) => {
         const body = kind.body && check(kind.body, job.body.length > 0 ? job.json() : undefined, (why) => new Dead(`the body is invalid: ${why}`));
         const value = await handlers[name](body instanceof Promise ? await body : body, job);
-        return kind.result && (value === "" || value === null) ? { toJSON: () => value } : value; // these two would be no result
+        return kind.result ? exact(value) : value;
       }];
     })));
   }
@@ -160,6 +160,17 @@ function check(schema: Schema, value: unknown, failure: (why: string) => Error):
 function describe({ message, path = [] }: Issue): string {
   const place = [...path].map((each) => String(typeof each === "object" ? each.key : each)).join(".");
   return place ? `${place}: ${message}` : message;
+}
+
+/** Keeps what a result would otherwise lose: an empty string and null would be none, and NaN or an Invalid Date would be null. */
+function exact(value: unknown): unknown {
+  if (value === "" || value === null) return { toJSON: () => value };
+  try {
+    if (["Object", "Array", "Number", "Date"].includes(typeOf(value))) toJson(value, "body");
+    return value;
+  } catch (error) {
+    return { toJSON: () => { throw error; } }; // the job is done, and this is why it has no result
+  }
 }
 
 function valueIn(result: Result): unknown {

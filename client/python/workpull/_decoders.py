@@ -5,10 +5,11 @@ from __future__ import annotations
 import dataclasses
 import functools
 import itertools
+import math
 import re
 import types
 import typing
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -107,8 +108,7 @@ class Decoders:
         if origin is tuple and arguments and arguments[-1] is not ...:
             return _tuple([self.of(each, names) for each in arguments])
         if origin in _ARRAYS:
-            item, make = self.of(arguments[0] if arguments else Any, names), list if origin is Sequence else origin
-            return lambda value, at, fit: make(item(each, f"{at}[{i}]", fit) for i, each in enumerate(_need(value, at, "an array", list)))
+            return self._array(arguments[0] if arguments else Any, names, list if origin is Sequence else origin)
         if origin in (dict, Mapping) and (not arguments or _hints.unaliased(_hints.resolve(arguments[0], names)) in (str, Any)):
             return _mapping(self.of(arguments[1] if arguments else Any, names))
         self.needs_digits |= hint in (float, Decimal)
@@ -117,6 +117,19 @@ class Decoders:
         if hint in _SCALARS:
             return functools.partial(_scalar, *_SCALARS[hint])
         raise TypeError(f"JSON is not decoded into {hint!r}, except in a pydantic model")
+
+    def _array(self, hint: Any, names: _hints.Names, make: Callable[[Iterable[object]], object]) -> Decoder:
+        item = self.of(hint, names)
+
+        def decode(value: Any, at: str, fit: Fit) -> object:
+            found = set(map(type, _need(value, at, "an array", list)))
+            if hint in (str, int, bool) and found == {hint}:  # long arrays are mostly such, and need no call for each item
+                return make(value)
+            if hint is float and found == {Number} and not self._has_choice and math.isfinite(sum(value)):
+                return make(map(float, value))
+            return make(item(each, f"{at}[{i}]", fit) for i, each in enumerate(value))
+
+        return decode
 
     def _alias(self, key: object, make: Callable[[], Decoder]) -> Decoder:
         """Make the decoder of an alias only once, because it can contain itself."""

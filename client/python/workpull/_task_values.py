@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import dataclasses
 import functools
 import inspect
 import json
-import numbers
 import typing
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
+from types import GenericAlias
 from typing import Any
 
 from . import _hints, _json
@@ -16,6 +15,7 @@ from ._decoders import Decoders
 from ._fit import Decoder, Fit, place, show
 from ._handler import Exact, Failure, Handler, RunningJob, Undecodable, parse_body
 from ._kinds import is_async
+from ._task_arguments import require_same
 from ._types import JobOutcome, Result
 
 _RAW = bytes, Result  # return types that are no JSON
@@ -32,11 +32,15 @@ class TaskValues:
         types = self._types
         try:
             sent = self._signature.bind(*args, **kwargs).arguments
-            for name, value in types.arguments(types.parse(_json.encode(sent))).items():
-                _compare(sent[name], value, place("the body", name))
+            if clash := (rest := sent.pop(types.rest, {})).keys() & types.parameters:
+                raise TypeError(f"the argument {show(min(clash))} has the name of another parameter; wanted each name once")
+            text = _json.encode(sent := sent | rest)
+            for name, value in types.arguments(types.parse(text)).items():
+                require_same(sent[name], value, place("the body", name))
         except (TypeError, Undecodable) as error:
             raise TypeError(f"the call of the task {show(self.kind)} is invalid: {error}") from None
-        return sent
+        copy: dict[str, object] = json.loads(text)  # the caller may change the arguments before it submits the job
+        return copy
 
     @functools.cached_property
     def handler(self) -> Handler:
@@ -70,9 +74,10 @@ class TaskValues:
             raise Undecodable("the body is nested too deeply") from None
         if unknown := body.keys() - arguments.keys():  # a rollout may bring that parameter
             raise Failure(f"the task {show(self.kind)} has no parameter {show(min(unknown))}; wanted only {self._types.names}")
+        rest = {name: arguments.pop(name) for name in body if name not in self._types.parameters}
         bound = inspect.BoundArguments(self._signature, arguments)  # type: ignore[arg-type]
         bound.apply_defaults()
-        return self.function(*bound.args, **bound.kwargs)
+        return self.function(*bound.args, **bound.kwargs, **rest)
 
     @functools.cached_property
     def _types(self) -> _Types:
@@ -90,16 +95,21 @@ class _Types:
 
     def __init__(self, function: Callable[..., Any], signature: inspect.Signature) -> None:
         decoders, parameters = Decoders(), signature.parameters.values()
-        self._parameters: dict[str, Decoder] = {}
+        self.parameters: dict[str, Decoder] = {}
+        self.rest, self._others = "", None  # the name and the decoder of a parameter such as **kwargs
         for each in parameters:
             hint, names = _hints.of_annotation(function, each.annotation)
-            if each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
-                hint = typing.cast(Any, list)[hint] if each.kind is each.VAR_POSITIONAL else typing.cast(Any, dict)[str, hint]
-            self._parameters[each.name] = decoders.of(hint, names)
+            if each.kind is each.VAR_KEYWORD:
+                self.rest, self._others = each.name, decoders.of(hint, names)
+            else:
+                self.parameters[each.name] = decoders.of(GenericAlias(list, hint) if each.kind is each.VAR_POSITIONAL else hint, names)
         self._required = {each.name for each in parameters
                           if each.default is each.empty and each.kind not in (each.VAR_POSITIONAL, each.VAR_KEYWORD)}
-        self.names = ", ".join(map(show, self._parameters)) or "an empty body"
+        self.names = ", ".join(map(show, self.parameters)) or "an empty body"
         self._returns, names = _hints.of_annotation(function, signature.return_annotation)
+        self._yields = (typing.get_origin(self._returns) or self._returns) in (Generator, Iterable, Iterator)
+        if self._yields:
+            self._returns = GenericAlias(list, (typing.get_args(self._returns) or (Any,))[0])
         self._result = decoders.of(Any if self._returns in (*_RAW, typing.NoReturn) else self._returns, names)
         self.parse_float = decoders.parse_float
 
@@ -111,10 +121,13 @@ class _Types:
             raise Undecodable(f"the body is {show(body)}; wanted an object with the arguments by their names")
         if missing := self._required - body.keys():
             raise Undecodable(f"the body has no field {show(min(missing))}; wanted {self.names}")
-        return {name: decode(body[name], place("the body", name), Fit()) for name, decode in self._parameters.items() if name in body}
+        return {name: decode(value, place("the body", name), Fit()) for name, value in body.items()
+                if (decode := self.parameters.get(name, self._others))}
 
     def result(self, value: object) -> object:
         """Return what the handler returns. As text, an empty string would arrive as None."""
+        if self._yields:
+            return Exact(list(typing.cast(Iterable[object], value)))
         if isinstance(value, str):
             return value or Exact(value)
         return value if value is None or self._returns in (Any, *_RAW) or inspect.isawaitable(value) else Exact(value)
@@ -129,28 +142,5 @@ class _Types:
             value = result.text
         elif value and self._returns is not Any:
             raise ValueError(f"it has the content type {result.content_type!r}; wanted JSON or text")
-        return self._result(value, "the result", Fit())
-
-
-def _compare(sent: Any, arrived: Any, at: str) -> None:
-    """Refuse a value that loses its type on the way, because no annotation names that."""
-    parts: list[tuple[object, object, object]] = []
-    if type(arrived) is dict:
-        if fits := isinstance(sent, Mapping) and sent.keys() == arrived.keys():
-            parts = [(key, sent[key], each) for key, each in arrived.items()]
-        elif isinstance(sent, Mapping):
-            raise TypeError(f"the keys of {at} would arrive as strings; wanted only such keys")
-    elif type(arrived) in (list, tuple):
-        if fits := isinstance(sent, Sequence):
-            parts = list(zip(range(len(sent)), sent, arrived))
-    elif dataclasses.is_dataclass(sent) or hasattr(sent, "model_dump"):
-        if (fits := type(sent) is type(arrived)) and dataclasses.is_dataclass(sent):
-            parts = [(each.name, getattr(sent, each.name), getattr(arrived, each.name)) for each in dataclasses.fields(sent) if each.init]
-    else:
-        fits = isinstance(sent, {str: str, int: numbers.Real, float: numbers.Real}.get(type(arrived), object))
-    if not fits:
-        raise TypeError(f"{at} is of the type {type(sent).__name__}, and would arrive as {type(arrived).__name__}; "
-                        "wanted an annotation with its own type")
-    for key, part, each in parts:
-        if type(part) is not type(each) or type(part) not in (str, int, float):
-            _compare(part, each, f"{at}[{show(key)}]")
+        decoded = self._result(value, "the result", Fit())
+        return (each for each in decoded) if self._yields else decoded

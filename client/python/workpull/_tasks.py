@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import inspect
 import os
+import sys
 from collections.abc import Callable, Coroutine, Mapping
 from datetime import datetime, timedelta
 from types import MappingProxyType
@@ -22,6 +24,7 @@ if TYPE_CHECKING:
 _P = ParamSpec("_P")
 _R = TypeVar("_R")
 _MAX_KIND = 200  # bytes
+_TASK_OPTIONS = ("kind", "headers", "run_at", "start_by", "deadline", "timeout", "max_attempts", "priority", "group", "lane", "unique_key")
 
 
 class Tasks:
@@ -48,7 +51,8 @@ class Tasks:
     def running(self) -> RunningJob:
         """The job whose task has led to this call. Unlike current_job, it raises a RuntimeError outside a job."""
         if not (job := current_job()):
-            raise RuntimeError("no job is running; wanted this task submitted, or run with workpull.testing, and not called")
+            raise RuntimeError("no job is running here; wanted the task submitted or run with workpull.testing, and tasks.running read "
+                               "in its own thread")
         return job
 
     @property
@@ -70,6 +74,8 @@ class Tasks:
 
     def task(self, function: Any = None, **options: Any) -> Any:
         """Make a function a task. Its kind defaults to the function's name. The other options are those of Job, for each of its jobs."""
+        if unknown := options.keys() - _TASK_OPTIONS:
+            raise TypeError(f"a task has no option {min(unknown)!r}; wanted only {', '.join(_TASK_OPTIONS)}")
         decorator = Decorator(self, Job(**options))
         return decorator if function is None else decorator(function)
 
@@ -99,6 +105,8 @@ class Decorator:
         if not callable(function):
             raise TypeError(f"task got {function!r:.100}; wanted a function, or only options with their names, such as kind")
         kind, known = getattr(function, "__name__", "") if self._options.kind is None else self._options.kind, self._tasks._kinds
+        if not kind:
+            raise ValueError(f"the task {function!r:.100} has no name; wanted one as the option kind")
         options = dataclasses.replace(self._options, kind=kind)
         if Submission(dataclasses.replace(options, json=None)).header["kind"] != kind or len(kind.encode()) > _MAX_KIND:
             raise ValueError(f"the kind is {kind!r:.210}; wanted at most {_MAX_KIND} bytes, without outer spaces")
@@ -163,6 +171,10 @@ class _Declared(Submitter[_P, _R]):
         return self.__qualname__  # as for a function, so that multiprocessing can call it
 
     def _workpull_handler(self) -> Handler:
+        task: Any = self
+        named = getattr(sys.modules.get(self.__module__), getattr(self, "__qualname__", ""), task)
+        if named is not task and inspect.unwrap(named, stop=lambda each: each is task) is task:
+            raise TypeError(f"the task {self.kind!r} has a decorator above it, which its jobs would skip; wanted task as the top decorator")
         return self._values.handler
 
 

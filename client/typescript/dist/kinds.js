@@ -47,14 +47,15 @@ class Definitions {
         return Object.assign(receipt, { result });
     }
     handler(handlers) {
-        for (const name of Object.keys(handlers))
-            this.#kind(name);
+        for (const [name, each] of Object.entries(handlers))
+            if (typeof each === "function")
+                this.#kind(name);
         return (0, handler_1.byKind)(Object.fromEntries([...this.#kinds].map(([name, kind]) => {
             (0, arguments_1.need)(typeof handlers[name] === "function", `the kind ${(0, handler_1.quote)(name)} has no handler; wanted a function for each kind`);
             return [name, async (job) => {
                     const body = kind.body && check(kind.body, job.body.length > 0 ? job.json() : undefined, (why) => new outcomes_1.Dead(`the body is invalid: ${why}`));
                     const value = await handlers[name](body instanceof Promise ? await body : body, job);
-                    return kind.result && (value === "" || value === null) ? { toJSON: () => value } : value; // these two would be no result
+                    return kind.result ? exact(value) : value;
                 }];
         })));
     }
@@ -97,6 +98,19 @@ function check(schema, value, failure) {
 function describe({ message, path = [] }) {
     const place = [...path].map((each) => String(typeof each === "object" ? each.key : each)).join(".");
     return place ? `${place}: ${message}` : message;
+}
+/** Keeps what a result would otherwise lose: an empty string and null would be none, and NaN or an Invalid Date would be null. */
+function exact(value) {
+    if (value === "" || value === null)
+        return { toJSON: () => value };
+    try {
+        if (["Object", "Array", "Number", "Date"].includes((0, json_1.typeOf)(value)))
+            (0, json_1.toJson)(value, "body");
+        return value;
+    }
+    catch (error) {
+        return { toJSON: () => { throw error; } }; // the job is done, and this is why it has no result
+    }
 }
 function valueIn(result) {
     if (result.contentType.startsWith("application/json"))

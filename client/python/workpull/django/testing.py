@@ -3,12 +3,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import partial
 from typing import Any
 
+from django.db import connections
 from django.tasks import DEFAULT_TASK_QUEUE_NAME
 from django.utils.module_loading import import_string
 
+from .._handler import RunningJob
 from .._types import JobInfo
 from ..testing import FakeClient
 from . import _worker
@@ -18,11 +22,29 @@ __all__ = ["FakeBackend"]
 
 
 class _Client(FakeClient):
+    def __init__(self, backend: Backend) -> None:
+        around = backend.options.get("AROUND")
+        super().__init__(partial(_worker.handle, backend, around and import_string(around), in_thread=False), around=self._apart)
+        self.ran: list[str] = []
+
     def get(self, id: str) -> JobInfo:
         info = super().get(id)
         if info["state"] == "dead":  # a result has its errors from these
             info["failures"] = [{"attempt": 1, "time": None, "reason": info.get("reason", "")}]
         return info
+
+    @contextmanager
+    def _apart(self, job: RunningJob) -> Iterator[None]:
+        """Keep a task's failed query from breaking the test's transaction."""
+        self.ran.append(job.id)
+        savepoints = {each: each.savepoint() for each in connections.all(initialized_only=True) if each.in_atomic_block}
+        try:
+            yield
+        finally:
+            for connection, savepoint in savepoints.items():
+                if connection.needs_rollback:
+                    connection.set_rollback(False)
+                    connection.savepoint_rollback(savepoint)
 
 
 _clients: dict[str, _Client] = {}  # by alias, because Django makes a backend for each thread
@@ -33,10 +55,10 @@ class FakeBackend(Backend):
 
     def run_all(self) -> list[Any]:
         """Run the tasks that wait, also those that they enqueue, and return their results. A task sees the test's transaction."""
-        client = self.client()
-        ended = {job.id for job in client.jobs if client.get(job.id)["state"] in ("confirmed", "dropped", "dead")}
+        self.client()
+        (client := _clients[self.alias]).ran.clear()
         client.run_all()
-        return [self.get_result(job.id) for job in client.jobs if job.id not in ended]
+        return [self.get_result(id) for id in client.ran]
 
     def clear(self) -> None:
         """Forget all tasks and entries. Call it before each test."""
@@ -44,8 +66,7 @@ class FakeBackend(Backend):
 
     def client(self, queue_name: str = DEFAULT_TASK_QUEUE_NAME) -> FakeClient:
         if self.alias not in _clients:
-            around = self.options.get("AROUND")
-            _clients[self.alias] = _Client(partial(_worker.handle, self, around and import_string(around), in_thread=False))
+            _clients[self.alias] = _Client(self)
         return _clients[self.alias]
 
     def _connect(self) -> None:

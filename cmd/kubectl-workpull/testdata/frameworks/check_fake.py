@@ -4,7 +4,7 @@ import os
 import unittest
 
 import django
-from django.tasks import TaskResultStatus, default_task_backend as backend
+from django.tasks import TaskResultStatus, default_task_backend as backend, task
 from django.test import TestCase, override_settings
 
 os.environ["DJANGO_SETTINGS_MODULE"] = "shop.settings"
@@ -13,6 +13,11 @@ django.setup()
 from printed_test import CountTest  # noqa: E402, F401
 from shop import counting, tasks  # noqa: E402
 from shop.models import Order  # noqa: E402
+
+
+@task
+def duplicate(pk):
+    Order.objects.create(pk=pk)
 
 
 class FakeTest(TestCase):
@@ -31,6 +36,12 @@ class FakeTest(TestCase):
         with self.assertLogs("django.tasks"):
             failed, = backend.run_all()
         self.assertEqual((failed.status, failed.errors[0].exception_class), (TaskResultStatus.FAILED, KeyError))
+
+    def test_a_failed_query_breaks_no_other_task(self):
+        duplicate.enqueue(Order.objects.create(name="first").pk)
+        tasks.order_async.enqueue("tea")
+        with self.assertLogs("django.tasks"):
+            self.assertEqual([each.status for each in backend.run_all()], [TaskResultStatus.FAILED, TaskResultStatus.SUCCESSFUL])
 
     def test_a_key_replaces_a_task(self):
         first, last = counting.count_soon(7, "one"), counting.count_soon(7, "one two")
