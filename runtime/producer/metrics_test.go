@@ -3,6 +3,7 @@ package producer
 import (
 	"crypto/tls"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -30,9 +31,10 @@ func TestServedMetricsAreDocumented(t *testing.T) {
 	defer connection.Close()
 	require.NoError(t, postOverTLS(connection, "ignored", 1, http.StatusAccepted))
 	var metrics string
-	await.True(t, "the request is counted, and a run has succeeded", func() bool {
+	await.True(t, "the request is counted, and a run has succeeded and is stored", func() bool {
 		_, metrics = r.get(t, podenv.MetricsPath)
-		return strings.Contains(metrics, "workpull_intake_requests_total{") && strings.Contains(metrics, "workpull_periodic_last_success_timestamp_seconds{")
+		missing := func(name string) bool { return !strings.Contains(metrics, name+"{") }
+		return !slices.ContainsFunc([]string{"workpull_intake_requests_total", "workpull_periodic_last_success_timestamp_seconds", "workpull_kind_run_seconds_count"}, missing)
 	})
 	reftest.RequireMetrics(t, "../../docs/reference/metrics.md", metrics, "Producer")
 }

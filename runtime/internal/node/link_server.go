@@ -121,6 +121,9 @@ func (l *LinkServer) serve(connection net.Conn) {
 	if l.leave(connection) {
 		l.options.Logger.Info("worker disconnected", "pod", hello.Pod, "host", hello.Host, "port", hello.Port)
 		l.options.Lost(hello)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.pods.count(hello, -1) // only now, so that a run that is stored meanwhile still names its pod
 	}
 }
 
@@ -186,7 +189,6 @@ func (l *LinkServer) leave(connection net.Conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.origins.count(l.open[connection], -1)
-	l.pods.count(l.open[connection], -1)
 	delete(l.open, connection)
 	delete(l.streams, connection)
 	return !l.closed
