@@ -142,6 +142,7 @@ func (p *Producer) endBinding(now time.Duration, b *binding, why Reason) {
 func (p *Producer) SendFailed(now time.Duration, id uint64) {
 	if b := p.workers.bindings[id]; b != nil && !p.stopped {
 		p.workers.sendFailed(now, b)
+		p.useKeptSlots(now)
 	}
 }
 

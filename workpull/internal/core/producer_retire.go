@@ -11,6 +11,7 @@ func (p *Producer) Retire(now time.Duration, identity string) Retirement {
 		return Retirement{Session: p.session}
 	}
 	p.changeRetirement(now, b)
+	p.useKeptSlots(now)
 	return Retirement{Session: p.session, Known: true, Held: b.holds()}
 }
 
@@ -40,6 +41,7 @@ func (p *Producer) RetirePods(now time.Duration, pods []string) []PodRetirement 
 			}
 		}
 	}
+	p.useKeptSlots(now)
 	answer := make([]PodRetirement, len(pods))
 	for i, pod := range pods {
 		answer[i] = *known[pod]

@@ -29,6 +29,7 @@ const (
 	flush
 	finish
 	harm
+	drainForRestart
 	unpause
 	lookAtDead
 	answered

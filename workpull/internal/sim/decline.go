@@ -13,11 +13,11 @@ import (
 const maxFailures = 32
 
 func (o runOutcome) String() string {
-	return [...]string{runs: "runs", finished: "done", rejected: "rejected", panicked: "panicked", snoozed: "snoozed", hopeless: "declared dead", unanswered: "unanswered", timedOut: "timed out"}[o]
+	return [...]string{runs: "runs", finished: "done", rejected: "rejected", panicked: "panicked", snoozed: "snoozed", hopeless: "declared dead", unanswered: "unanswered", timedOut: "timed out", moved: "moved"}[o]
 }
 
 func (o runOutcome) declined() bool {
-	return o == rejected || o == snoozed || o == hopeless || o == unanswered || o == timedOut
+	return o == rejected || o == snoozed || o == hopeless || o == unanswered || o == timedOut || o == moved
 }
 
 // exception is what a handler answers when it declines a job. Some snoozes are longer
@@ -26,6 +26,8 @@ func (o runOutcome) exception(job int32, sequence uint64) core.Exception {
 	switch o {
 	case snoozed:
 		return core.Exception{Sequence: sequence, Kind: core.Snoozed, After: time.Duration(job%9) * time.Second}
+	case moved:
+		return core.Exception{Sequence: sequence, Kind: core.Snoozed, After: time.Second, Moved: true}
 	case hopeless:
 		return core.Exception{Sequence: sequence, Kind: core.Dead, Reason: "hopeless"}
 	default:
@@ -38,7 +40,7 @@ func (o runOutcome) exception(job int32, sequence uint64) core.Exception {
 func (w *World) judgeDeclined(b *binding, x core.Exception) {
 	en := b.entry(x.Sequence)
 	j := &w.jobs[en.job]
-	if want := en.outcome.exception(en.job, x.Sequence); !en.outcome.declined() || x.Kind != want.Kind || x.After != want.After || x.Unanswered != want.Unanswered {
+	if want := en.outcome.exception(en.job, x.Sequence); !en.outcome.declined() || x.Kind != want.Kind || x.After != want.After || x.Unanswered != want.Unanswered || x.Moved != want.Moved {
 		w.fail("a worker tells its handler's answer", "%s: %s, and binding %d tells %+v", j.id, en.outcome, b.id, x)
 	}
 	w.noteCounted(j, en.dispatch)
@@ -55,6 +57,10 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 	}
 	if s.State == core.StateDelayed && en.job%8 == 7 { // see redriveDelayed
 		w.at(firstBackoff, lookAtDead, producerParty, uint64(en.job), nil)
+	}
+	if x.Moved {
+		w.judgeMoved(j, en, &s)
+		return
 	}
 	switch x.Kind {
 	case core.Rejected:

@@ -23,6 +23,9 @@ func (w *World) judgeWait(j *job, s *core.Explanation) {
 		return
 	}
 	detail := w.core.Describe(w.core.Job(j.id)).Detail
+	if detail == described.SlotsKept {
+		w.judgeFreeSlots(j)
+	}
 	transient := w.opt.complete() || w.opt.Sizes || w.opt.Times // a fetch, a send or an expiry may come first
 	if detail == "" && !transient && w.waitsNew(j) && w.idleFor(j) {
 		w.fail(noSlotIdles, "%s waits without a reason: %s", j.id, w.backlog())
@@ -57,4 +60,20 @@ func (w *World) idleFor(j *job) bool {
 	return slices.ContainsFunc(w.core.Snapshot(w.now).Workers, func(o core.WorkerSnapshot) bool {
 		return o.Demand > 0 && o.InFlight == 0 && w.serves(o.Identity, w.heldIn(j))
 	})
+}
+
+// judgeFreeSlots checks that at most a tenth of the slots stay free for other lanes.
+func (w *World) judgeFreeSlots(j *job) {
+	w.Seen[SlotsKept]++
+	slots, free := 0, 0
+	for _, o := range w.core.Snapshot(w.now).Workers {
+		if w.serves(o.Identity, w.heldIn(j)) {
+			if slots++; o.Demand > 0 && o.InFlight == 0 && !o.Suspended && !o.Retired && !o.Draining && !o.Unready {
+				free++
+			}
+		}
+	}
+	if free > slots/10 {
+		w.fail(noSlotIdles, "%s leaves %d of %d slots free: %s", j.id, free, slots, w.backlog())
+	}
 }

@@ -277,6 +277,9 @@ func (w *World) judgeNew(b *binding, name string, e *core.Effect) {
 	case j.binding != nil && !j.binding.ended && !j.binding.left && j.binding.last >= j.seq && w.stillAt(j):
 		w.fail("one worker has a job", "%s goes to %s while binding %d has it", j.id, name, j.binding.id)
 	}
+	if held := w.core.Job(j.id); held != nil && d.Checkpoint != held.Checkpoint() {
+		w.fail("a run begins at the last checkpoint", "%s is dispatched with %q, and has %q", j.id, d.Checkpoint, held.Checkpoint())
+	}
 	w.judgeHeldBack(j)
 	w.judgeTimes(j)
 	w.judgeBackoff(j)

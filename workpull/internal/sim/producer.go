@@ -137,8 +137,9 @@ const (
 	hopeless
 	unanswered
 	timedOut
+	moved
 
-	outcomeBits = 3
+	outcomeBits = 4
 )
 
 func (w *World) producerConfig() core.ProducerConfig {
@@ -165,6 +166,7 @@ func (w *World) startProducer() error {
 	if p.PagesFailures = w.opt.PagesFailures; w.opt.HasLanes {
 		p.Classify = w.classify
 	}
+	p.Restarts = w.opt.Poisons
 	p.SetClock(0, wall(0))
 	p.Start(0, w.session, w.openQueue())
 	w.settleProducer()
@@ -388,6 +390,8 @@ func (w *World) produce(e *core.Effect) {
 	case core.Save:
 		w.judgeSave(e)
 		w.commit(e)
+	case core.RestartWorker:
+		w.restartPod(e)
 	case core.Restarted:
 		w.judgeRestarted(e)
 	case core.Failed:

@@ -15,13 +15,24 @@ func attemptName(id string, epoch, token uint64) string {
 // reportProgress lets a worker report for the last job that its handler got, even if that has ended. It does so in one
 // history in six, because the further messages change a history, and the seeds that have found faults must keep theirs.
 func (w *World) reportProgress(v *process) {
-	if d := &v.running; w.opt.Seed%6 == 5 && d.ID != "" {
+	if d := &v.running; (w.opt.Seed%6 == 5 || w.opt.Moves) && d.ID != "" {
 		p := described.Progress{Fraction: 1 / (1 + w.now.Seconds()), Text: attemptName(d.ID, d.Epoch, d.Token)}
 		r := core.Report{Progress: &p}
-		if w.opt.Seed%12 == 11 {
+		if w.opt.Seed%12 == 11 || w.opt.Moves {
 			r.Checkpoint = p.Text
 		}
 		v.consumer.Progress(w.now, v.session, v.binding, d.Sequence, r)
+		if w.opt.Moves && v.run != 0 && !v.stuck && !v.interrupted && !w.overdue(v) && v.consumer.ShouldMove(w.now) {
+			w.finish(v, v.run, moved)
+		}
+	}
+}
+
+// judgeMoved checks that a job which has left its worker at a checkpoint can go on from there at once.
+func (w *World) judgeMoved(j *job, en *entry, s *core.Explanation) {
+	w.Seen[Moves]++
+	if saved := w.core.Job(j.id).Checkpoint(); s.Attempt != en.attempt || s.State == core.StateDelayed || saved == "" {
+		w.fail("a move costs nothing", "%s has moved in attempt %d, has the checkpoint %q, and is %+v", j.id, en.attempt, saved, *s)
 	}
 }
 

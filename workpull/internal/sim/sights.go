@@ -79,6 +79,9 @@ const (
 	Unanswered
 	Culprit
 	Checkpoints
+	Moves
+	PodRestarts
+	SlotsKept
 	KilledWhileDraining
 	RedrivenDelayed
 	KnownFromHistory
@@ -151,6 +154,7 @@ var sightTable = [sights]struct {
 
 	RetriedElsewhere: {"retried at another pod", 3_000}, RetriedAtSamePod: {"retried at the same pod", 20}, PausedWorkers: {"paused worker", 100},
 	Unanswered: {"unanswered", 400}, Culprit: {"culprit", 10}, Checkpoints: {"checkpoint", 10}, KilledWhileDraining: {"killed while draining", 150},
+	Moves: {"move", 0}, PodRestarts: {"pod restarted", 0}, SlotsKept: {"slots kept", 0}, // these have tests of their own
 
 	RedrivenDelayed: {"redriven while delayed", 700}, KnownFromHistory: {"known from an earlier session", 20}, AtLimit: {"at the limit", 20_000},
 	Listed: {"listed", 100_000}, ListsContinued: {"list continued in another session", 700},

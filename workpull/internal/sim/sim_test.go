@@ -130,19 +130,55 @@ func TestSeedsWithStoredWaits(t *testing.T) {
 }
 
 func TestSeedsWithStartByTimes(t *testing.T) {
-	expired := 0
+	playChanged(t, Expired, func(o *Options) { o.Times, o.StartBy = true, true })
+}
+
+// playChanged plays some seeds with changed options, and requires that something is seen in them.
+func playChanged(t *testing.T, sight int, change func(*Options)) (worlds []*World) {
+	t.Helper()
+	seen := 0
 	for s := range cmp.Or(*seeds, 20) {
 		opt := OptionsFor(*first + s)
-		opt.Times, opt.StartBy = true, true
+		change(&opt)
 		w, err := Run(opt)
 		if err != nil {
-			t.Errorf("seed %d: %v", *first+s, err)
+			t.Errorf("seed %d: %v", opt.Seed, err)
 		}
-		expired += w.Seen[Expired]
+		seen, worlds = seen+w.Seen[sight], append(worlds, w)
 	}
-	if expired == 0 {
-		t.Error("no job has expired")
+	if t.Logf("%s: %d times", sightTable[sight].name, seen); seen == 0 {
+		t.Error("that was never seen")
 	}
+	return worlds
+}
+
+func TestSeedsWithMoves(t *testing.T) {
+	playChanged(t, Moves, func(o *Options) { o.Moves, o.Work, o.Jobs = true, 20*time.Second, 40 })
+}
+
+func TestSeedsWithPoisonedPods(t *testing.T) {
+	playChanged(t, PodRestarts, func(o *Options) {
+		o.Poisons, o.Faulty, o.Attempts, o.Workers, o.Work, o.Jobs = true, 3*time.Minute, 0, min(o.Workers, 2), 400*time.Millisecond, 60
+	})
+}
+
+func TestSeedsWithALonePoisonedPod(t *testing.T) {
+	for _, w := range playChanged(t, PodRestarts, func(o *Options) {
+		*o = Options{
+			Seed: o.Seed, Workers: 1, Window: o.Window, Credits: o.Credits, Burst: 30, Jobs: 30, Work: 400 * time.Millisecond,
+			Poisons: true, Faulty: 3 * time.Minute, Only: map[Key]bool{},
+		}
+	}) {
+		if took := w.poison.curedAt - w.poison.at; w.Seen[PodRestarts] != 1 || took > 2*time.Minute {
+			t.Errorf("seed %d: %d restarts, the first after %s; wanted one within two minutes", w.opt.Seed, w.Seen[PodRestarts], took)
+		}
+	}
+}
+
+func TestSeedsWithKeptSlots(t *testing.T) {
+	playChanged(t, SlotsKept, func(o *Options) {
+		o.HasLanes, o.Workers, o.Work, o.Jobs, o.Burst = true, 24, 12*time.Second, 100, 60
+	})
 }
 
 // least is how often something has to happen in so many seeds, when the floor is for all. A

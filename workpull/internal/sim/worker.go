@@ -147,6 +147,8 @@ func (w *World) atWorker(v *process, e *event) {
 		w.finish(v, e.arg>>outcomeBits, runOutcome(e.arg%(1<<outcomeBits)))
 	case harm:
 		w.harm(v, e.arg)
+	case drainForRestart:
+		w.drainForRestart(v)
 	case unpause:
 		v.paused = false
 		w.resume(v)
@@ -164,7 +166,7 @@ func (w *World) take(v *process, m *message) {
 		before := v.consumer.Status()
 		v.consumer.RegisterAck(w.now, m.from, m.session, m.binding, core.Grant{
 			Confirmed: m.number, Nonce: m.nonce, Lease: lease, Retired: m.retired, Epoch: m.epoch, Adopted: m.adopted, Stalled: m.stalled, Stored: m.stored,
-			Announces: true, // no replaced controller answers for long here
+			Announces: true, Checkpoints: true, // no replaced controller answers for long here
 		})
 		w.judgeTaken(v, before, m)
 	case core.ControlAck:
@@ -313,7 +315,7 @@ func (w *World) handle(v *process, e *core.Effect) {
 			}
 		}
 	}
-	switch {
+	switch w.mayPoison(); {
 	case !w.faults:
 	case w.now < pod.brokenUntil, w.meetsIncident(v) && !w.opt.FailsSlowly:
 		length, outcome = length/100, rejected
@@ -340,7 +342,11 @@ func (w *World) finish(v *process, run uint64, outcome runOutcome) {
 	}
 	w.noteEnd(v, w.counted(v, outcome))
 	if outcome.declined() {
-		v.consumer.Declined(w.now, "worker", v.session, v.binding, d.ID, outcome.exception(jobNumber(d.ID), d.Sequence))
+		x := outcome.exception(jobNumber(d.ID), d.Sequence)
+		if w.opt.Moves {
+			x.Checkpoint = attemptName(d.ID, d.Epoch, d.Token)
+		}
+		v.consumer.Declined(w.now, "worker", v.session, v.binding, d.ID, x)
 		return
 	}
 	v.finished, w.podOf(v.identity).finishedAt = true, w.now

@@ -35,6 +35,10 @@ type Options struct {
 	Abilities
 	Incidents
 	Fullness
+	// Moves lets each job save checkpoints, and move when its worker should leave. Poisons breaks every pod at some
+	// point, until it is restarted or the faults stop.
+	Moves, Poisons bool
+
 	Faulty   time.Duration // faults strike for so long; then every job has to be done
 	Work     time.Duration // a usual job takes up to this
 	Burst    int           // so many jobs are there at once
@@ -129,6 +133,7 @@ type World struct {
 	storage
 	throttle
 	laneBooks
+	poison     poisonBooks
 	outage     outageBooks
 	sends      sends
 	list       listing
