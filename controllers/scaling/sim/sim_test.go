@@ -1,6 +1,7 @@
 package main
 
 import (
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -67,6 +68,23 @@ func TestFiftyWorkersAtTwoPercentLoadShrink(t *testing.T) {
 	w.at(30*time.Minute, func() { left = len(w.pods) })
 	w.run(w.Until)
 	require.Less(t, left, 5)
+}
+
+// A trickle leaves a model's batches half empty, so its jobs are far shorter than those of the burst that follows.
+func TestABurstAfterHalfEmptyBatchesGrowsThePool(t *testing.T) {
+	const burst = 40_000
+	trickle := poisson(1, 5, 5*time.Minute, func(*rand.Rand) time.Duration { return 40 * time.Millisecond })
+	full := after(lead+5*time.Minute, at(2*time.Second, make([]int, burst)...))
+	lastWait := func(jobs []job) time.Duration {
+		s := invented(15*time.Second, jobs)
+		s.slots, s.most = 64, 8
+		w := newWorld(s)
+		defaults().begin(w)
+		w.run(w.Until)
+		require.Equal(t, s.most, w.peak)
+		return w.waitOf(len(jobs) - 1)
+	}
+	require.LessOrEqual(t, lastWait(slices.Concat(trickle, full)), lastWait(full)+5*time.Second, "it is no slower than a pool that knows no job")
 }
 
 // KEDA sets one replica at its poll, the HPA goes on at its sync by 4 or the
