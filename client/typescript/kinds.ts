@@ -97,7 +97,7 @@ class Definitions {
     const job = this.#job(name, body, options);
     if (job instanceof Promise) job.catch(() => {});
     need(!(job instanceof Promise), `the schema of the kind ${quote(name)} is async; wanted submit in place of job`);
-    return job as Job;
+    return job;
   }
 
   async submit(client: Client, name: string, body: unknown, options?: JobOptions): Promise<Submitted<unknown>> {
@@ -130,7 +130,8 @@ class Definitions {
   }
 
   #job(name: string, json: unknown, options: JobOptions = {}): Job | Promise<Job> {
-    const { body: schema, result: _, ...usual } = this.#kind(name);
+    const { body: schema, ...usual } = this.#kind(name);
+    delete usual.result;
     checkFields("a job's options", options, ["id", ...jobOptions]);
     need(schema !== undefined || json === undefined, `the kind ${quote(name)} has no body; wanted undefined before the options`);
     const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));

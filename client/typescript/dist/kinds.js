@@ -69,7 +69,8 @@ class Definitions {
         return schema && await check(schema, valueIn(result), (why) => new TypeError(`the result does not fit the kind ${(0, handler_1.quote)(name)}: ${why}`));
     }
     #job(name, json, options = {}) {
-        const { body: schema, result: _, ...usual } = this.#kind(name);
+        const { body: schema, ...usual } = this.#kind(name);
+        delete usual.result;
         (0, arguments_1.checkFields)("a job's options", options, ["id", ...jobOptions]);
         (0, arguments_1.need)(schema !== undefined || json === undefined, `the kind ${(0, handler_1.quote)(name)} has no body; wanted undefined before the options`);
         const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
