@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -30,6 +31,12 @@ func saving(p *v1alpha1.WorkerPool) {
 // moves checks that the job of an hour goes on elsewhere after a change, without a failed attempt.
 func moves(w *world, in intake, pod string, change func()) {
 	in.submit("hour", text(""))
+	w.eventually("the job runs", func() error {
+		if s := in.now(); s.Running != 1 {
+			return fmt.Errorf("the status is %+v", s)
+		}
+		return nil
+	})
 	w.follow(pod).await(w, "job hour attempt 1 started")
 	began := time.Now()
 	change()

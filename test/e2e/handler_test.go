@@ -68,7 +68,7 @@ func python(script string) func(*v1alpha1.WorkerPool) {
 	return func(p *v1alpha1.WorkerPool) {
 		worker := corev1.Container{Name: podenv.WorkerContainer, Image: env.image("e2e-python")}
 		if script != "" {
-			worker.Command = []string{"python3", "-c", script}
+			worker.Command, worker.WorkingDir = []string{"python3", "-c", script}, "/app" // which has the package
 		}
 		p.Spec.Template.Spec = corev1.PodSpec{Containers: []corev1.Container{worker}}
 		p.Spec.Worker.Handler = &v1alpha1.Handler{HTTP: &v1alpha1.HTTPHandler{Port: handlerPort, Path: "/"}}
