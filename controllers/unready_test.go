@@ -155,6 +155,34 @@ func TestPodOfAHungHandlerIsDeletedWithItsJob(t *testing.T) {
 	waitForPods(t, ns, "pool", "pool-0", "pool-1!", "pool-2")
 }
 
+// The retry of a poisonous job breaks a new pod before its first probe.
+func TestBrokenPodIsDeletedAlthoughItWasNeverReady(t *testing.T) {
+	t.Parallel()
+	ns := namespace(t)
+	_, stop := operator(t, ns)
+	pool, producer := newPool(ns, "pool", "jobs", 1), newProducer(ns, "jobs")
+	pool.Spec.StartupDeadlineSeconds = new(int32(86400))
+	create(t, producer, pool)
+	port, _ := controltest.New().Serve(t)
+	activeProducer(t, ns, "jobs-0", port)
+	broken := waitForPods(t, ns, "pool", "pool-0")["pool-0"]
+	waitForCondition(t, producer, v1alpha1.ConditionAvailable, "True Ready")
+	stop()
+	var cause atomic.Value
+	cause.Store(podenv.Broken + `, because job "poison" has broken it`)
+	end(t, broken) // its health port cannot be changed
+	broken.ResourceVersion, broken.UID = "", ""
+	runUnready(t, broken, &cause)
+	o, _ := operator(t, ns)
+	eventually(t, "the broken pod is deleted", func(c *complaints) {
+		o.pass(time.Second)
+		change(t, pool, func(w *v1alpha1.WorkerPool) { w.Annotations = map[string]string{"time": o.clock.Now().String()} })
+		assert.NoError(c, api.Get(t.Context(), client.ObjectKeyFromObject(broken), broken))
+		assert.NotNil(c, broken.DeletionTimestamp)
+	})
+	waitForPods(t, ns, "pool", "pool-0!", "pool-1")
+}
+
 // A NetworkPolicy that admits only the namespace's own pods keeps the operator out. A pool at zero would stay there.
 func TestAutoscaledPoolNamesAnUnreachableProducer(t *testing.T) {
 	t.Parallel()

@@ -23,7 +23,13 @@ func (s *state) mayBeHung() (pods []*corev1.Pod) {
 	return pods
 }
 
-// asksForKill reports whether a pod that is not ready for a cause waits for the kill of its handler.
-func asksForKill(cause string) bool {
-	return strings.HasPrefix(cause, podenv.Hung) || strings.HasPrefix(cause, podenv.Broken)
+// asksForKill returns the cause if a pod is not ready because it waits for the kill of its handler, and otherwise "".
+// Its first job can do that to a pod before it was ever ready.
+func (s *state) asksForKill(pod *corev1.Pod) string {
+	for _, cause := range []string{s.hung.Of(pod), s.unready.Of(pod)} {
+		if strings.HasPrefix(cause, podenv.Hung) || strings.HasPrefix(cause, podenv.Broken) {
+			return cause
+		}
+	}
+	return ""
 }

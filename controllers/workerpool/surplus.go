@@ -34,7 +34,7 @@ func (s *state) unconfirmedSurplus(workers []worker, desired int, extra map[type
 func (s *state) needsNoDrain(w worker) bool {
 	uid := w.pod.UID
 	return s.order.Delete[uid] && s.producerAnswers() || s.cannotHoldJob(w) || s.jobless.at(uid, s.now) ||
-		w.class == overdue && s.hasNoJob(w) || asksForKill(s.hung.Of(w.pod))
+		w.class == overdue && s.hasNoJob(w) || s.asksForKill(w.pod) != ""
 }
 
 // idleFirst orders workers by what the producer said last: those without a job, those that may have one,

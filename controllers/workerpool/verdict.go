@@ -102,8 +102,8 @@ func (j *judging) isForeign(w worker) reason { return when(w.foreign, becauseFor
 // isHung deletes a pod whose worker waits for the kill of a hung or broken handler. The pod holds only hung jobs, and its preStop hook
 // is the kill. No backoff applies, because the jobs' attempts bound the deletions.
 func (j *judging) isHung(w worker) reason {
-	cause := j.hung.Of(w.pod)
-	return when(w.present() && asksForKill(cause), reason{cause, metrics.Failed})
+	cause := j.asksForKill(w.pod)
+	return when(w.present() && cause != "", reason{cause, metrics.Failed})
 }
 
 // hangsInJobs deletes a retired pod of a template whose jobs do not end, because it would keep them forever. If the template

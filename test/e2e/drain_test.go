@@ -27,7 +27,7 @@ func (w *world) cordon(node string) {
 
 // drain runs kubectl drain for the pods of one pool.
 func (w *world) drain(node, pool, timeout string) (string, error) {
-	return env.kubectl(w.ctx, "drain", node, "--pod-selector="+v1alpha1.LabelPool+"="+pool, timeout)
+	return env.kubectl(w.ctx, "drain", node, "--delete-emptydir-data", "--pod-selector="+v1alpha1.LabelPool+"="+pool, timeout)
 }
 
 func TestDrainUnderLoadRepeatsNoJob(t *testing.T) {
