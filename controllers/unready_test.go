@@ -132,12 +132,13 @@ func TestPodOfAHungHandlerIsDeletedWithItsJob(t *testing.T) {
 	pods := waitForPods(t, ns, "pool", "pool-0", "pool-1")
 	waitForCondition(t, producer, v1alpha1.ConditionAvailable, "True Ready")
 	stop()
-	var cause atomic.Value
-	cause.Store("the handler is loading")
-	for _, name := range []string{"pool-0", "pool-1"} {
+	var slow, cause atomic.Value
+	for i, cause := range []*atomic.Value{&slow, &cause} {
+		name := "pool-" + strconv.Itoa(i)
+		cause.Store("the handler is loading")
 		end(t, pods[name]) // its health port cannot be changed
 		pods[name].ResourceVersion, pods[name].UID = "", ""
-		runUnready(t, pods[name], &cause)
+		runUnready(t, pods[name], cause)
 	}
 	hung := pods["pool-1"]
 	jobs.Hold(string(hung.UID), 1)
