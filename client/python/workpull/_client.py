@@ -24,6 +24,13 @@ if TYPE_CHECKING:
 _T = TypeVar("_T")
 
 
+class _Settings(dict[str, Any]):
+    """The arguments of a client. They are not shown, because they may have a token."""
+
+    def __repr__(self) -> str:
+        return "<settings>"
+
+
 class Client:
     """Calls one producer. Threads and forked processes can share it. Numbers for times are seconds.
 
@@ -37,8 +44,8 @@ class Client:
         self._calls = Calls(retry_for, request_timeout)
         self._http = Transport(Endpoint(url, self._calls.timeout, headers, ssl_context, token, token_file))
         self._turns = Turns()
-        self._settings: dict[str, Any] = {"url": url, "retry_for": retry_for, "request_timeout": request_timeout, "headers": headers,
-                                          "ssl_context": ssl_context, "token": token, "token_file": token_file}
+        self._settings = _Settings(url=url, retry_for=retry_for, request_timeout=request_timeout, headers=headers, ssl_context=ssl_context,
+                                   token=token, token_file=token_file)
 
     def submit(self, job: Job) -> Receipt:
         """Submit a job, and return when it is accepted. It is sent after the client's earlier calls with its unique key."""

@@ -51,13 +51,6 @@ func (l *lane) keptSlots(now time.Duration) int {
 	return l.set.crew.free
 }
 
-// useKeptSlots is called when workers have become unusable. Fewer of the others may then be kept.
-func (p *Producer) useKeptSlots(now time.Duration) {
-	if len(p.lanes.all) > 1 {
-		p.pump(now)
-	}
-}
-
 // assumeUsed counts each lane as used. A new session does not know which have lately had jobs.
 func (ls *lanes) assumeUsed(now time.Duration) {
 	for _, l := range ls.all {

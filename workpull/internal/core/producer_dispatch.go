@@ -30,6 +30,13 @@ func (p *Producer) dispatch(now time.Duration, s *laneSet) {
 	p.lanes.restore(passed)
 }
 
+// useKeptSlots is called when workers have become unusable. Fewer of the others may then be kept.
+func (p *Producer) useKeptSlots(now time.Duration) {
+	if len(p.lanes.all) > 1 {
+		p.pump(now)
+	}
+}
+
 // dispatchNext assigns the next job of a lane or blocks it, and reports whether it could.
 func (p *Producer) dispatchNext(now time.Duration, l *lane) bool {
 	w, bl := &p.workers, &l.backlog
