@@ -20,6 +20,9 @@ import (
 // otherWorkpull names a variable with the path of a workpull program, such as a released one, that replaces the current one.
 const otherWorkpull = "TEST_WORKPULL_PROGRAM"
 
+// ProducerIsReleased reports whether such a program replaces it.
+func ProducerIsReleased() bool { return os.Getenv(otherWorkpull) != "" }
+
 // CgroupVariable names a variable with the folder of a cgroup, such as one with a memory limit, in which each relay starts.
 const CgroupVariable = "TEST_RELAY_CGROUP"
 

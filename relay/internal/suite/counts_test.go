@@ -239,7 +239,11 @@ func TestAMessageWhoseJobWillNotRunIsSetAside(t *testing.T) {
 		require.NoError(t, producer.Admin.Call(t.Context(), http.MethodPost, "/v1/jobs/"+mail.id+"/cancel", new(job.Info)))
 		from.publish(mail)
 		awaitEmpty(t, from)
-		require.Contains(t, from.setAside()[mail.id], "was canceled")
+		cause := "was canceled"
+		if relaytest.ProducerIsReleased() {
+			cause = "was dropped" // v0.6.0 does not keep why
+		}
+		require.Contains(t, from.setAside()[mail.id], cause)
 	})
 }
 
