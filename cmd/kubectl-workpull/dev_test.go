@@ -31,6 +31,14 @@ func TestPoolRisesFromZeroAndKeepsItsBusyWorker(t *testing.T) {
 	require.Regexp(t, `mailers-\d +\| done b`, p.log())
 }
 
+func TestPoolAtZeroTriesItsCommandIfAsked(t *testing.T) {
+	t.Parallel()
+	p := start(t, project(t, "autoscaling: {maxReplicas: 3, idleTimeoutSeconds: 1}, strategy: {tryTemplate: true}"), runWorker)
+	p.awaitLog("Scaling mailers from 0 to 1")
+	p.awaitLog("Scaling mailers from 1 to 0")
+	p.workers(0, "")
+}
+
 func TestFirstDecisionWaitsForTheProducer(t *testing.T) {
 	t.Parallel()
 	p := start(t, project(t, "autoscaling: {minReplicas: 1, maxReplicas: 1}"), runWorker)

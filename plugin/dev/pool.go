@@ -32,6 +32,8 @@ type pool struct {
 	// warm is set once a worker has been ready since the pool was last empty or restarted. Until then only the first
 	// worker starts, so that `go run` compiles once and its errors show once.
 	warm bool
+	// tried is set once a worker has been ready since the pool was last restarted.
+	tried bool
 	// startTime is how long that first worker last took to become ready.
 	startTime time.Duration
 	// ended is set when local mode stops.
@@ -73,6 +75,7 @@ func (p *pool) step(now time.Time) {
 			p.startTime = now.Sub(since)
 		}
 		p.warm = p.warm || w.phase == scaling.Ready
+		p.tried = p.tried || p.warm
 		if w.stopped() {
 			p.machine.ports.release(w.ports)
 			p.machine.removePod(w.pod)
@@ -103,6 +106,7 @@ func (p *pool) view() elastic.Pool {
 	view := elastic.Pool{Producer: p.producer.name, Pool: scaling.Pool{
 		Name: p.object.Name, Weight: spec.Weight, Slots: int(spec.Worker.Concurrency), Replicas: new(int32(p.desired())),
 		Autoscaling: p.autoscaling, Suspend: spec.Suspend, StartTime: p.startTime,
+		TriesTemplate: spec.Strategy.TryTemplate && !spec.Suspend && !p.tried,
 	}}
 	first := p.first()
 	for _, w := range p.workers {

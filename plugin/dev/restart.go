@@ -21,7 +21,7 @@ func (p *pool) restart() {
 	for _, w := range p.workers {
 		w.stop(time.Now())
 	}
-	p.warm, p.producer.retryWanted = false, true
+	p.warm, p.tried, p.producer.retryWanted = false, false, true
 }
 
 // retryAfterRestart runs the failed jobs at once, because the new code may mend them. It first waits until no old worker takes jobs.
