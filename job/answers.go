@@ -166,3 +166,22 @@ type WorkerStatus struct {
 	// Paused endpoints get no jobs for a while, because their pod fails jobs that other pods finish.
 	Paused bool `json:"paused,omitempty"`
 }
+
+// Start is the answer to a run that asks whether it may begin.
+type Start string
+
+// The answers.
+const (
+	// StartFirst means that no other run of the job has begun, and that no other will be told so.
+	StartFirst Start = "first"
+	// StartAgain means that an earlier run has begun.
+	StartAgain Start = "again"
+	// StartForbidden means that an unfinished job has the unique key which the request names in unless.
+	StartForbidden Start = "forbidden"
+)
+
+// Started is the answer of POST /v1/jobs/{id}/start.
+type Started struct {
+	ID    string `json:"id"`
+	Start Start  `json:"start"`
+}

@@ -95,6 +95,8 @@ const (
 	Canceled Detail = "canceled"
 	// Discarded is the detail of a dead job that was dropped, on request or because its periodic entry had too many.
 	Discarded Detail = "discarded"
+	// Failed is the detail of a job that was dropped because its handler has dealt with its failure itself.
+	Failed Detail = "failed"
 	// Erased is the detail of a confirmed or dropped job of which only the id and the end are kept.
 	Erased Detail = "erased"
 )

@@ -23,7 +23,7 @@ func (c clock) resume(v *progressValues, now time.Duration, wall time.Time) *cor
 	k := &core.Progress{
 		Attempt: v.Attempt, Interruptions: v.Interruptions, Deaths: v.Deaths,
 		Dead: v.Fate == FateDead, Dropped: v.Fate == FateDropped, Canceled: v.Canceled, Done: v.Done,
-		RunAt: v.RunAt, Scheduled: v.Scheduled, Paged: v.paged, ReplacedBy: v.ReplacedBy, Erased: v.Erased, Checkpoint: string(v.Checkpoint),
+		RunAt: v.RunAt, Scheduled: v.Scheduled, Paged: v.paged, ReplacedBy: v.ReplacedBy, Erased: v.Erased, Failed: v.Failed, Checkpoint: string(v.Checkpoint),
 	}
 	k.Failures = slices.Grow(k.Failures, len(v.Failures))
 	for _, f := range v.Failures {
@@ -65,7 +65,7 @@ func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
 		}
 		v := &list[i].values
 		v.Snoozed, v.Canceled, v.Done = k.Snoozed || k.Scheduled, k.Canceled, k.Done
-		v.RunAt, v.Scheduled, v.ReplacedBy, v.Erased = k.RunAt, k.Scheduled, k.ReplacedBy, k.Erased
+		v.RunAt, v.Scheduled, v.ReplacedBy, v.Erased, v.Failed = k.RunAt, k.Scheduled, k.ReplacedBy, k.Erased, k.Failed
 		if k.Checkpoint != "" {
 			v.Checkpoint = []byte(k.Checkpoint)
 		}

@@ -223,7 +223,7 @@ func (c *consumerController) Receive(ctx *actor.ReceiveContext) {
 	case *Snoozed:
 		c.decline(ctx, now, m.outcome, core.Exception{Kind: core.Snoozed, Log: m.log, After: m.after, Moved: m.moved})
 	case *Dead:
-		c.decline(ctx, now, m.outcome, core.Exception{Kind: core.Dead, Reason: m.reason, Log: m.log})
+		c.decline(ctx, now, m.outcome, core.Exception{Kind: core.Dead, Reason: m.reason, Log: m.log, Drop: m.drop})
 	case *handlerRestarted:
 		if m.outcome == c.told { // one that was confirmed before the panic is not told again
 			c.core.HandlerRestarted(now)

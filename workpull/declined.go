@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/codec"
 	"github.com/workpull/operator/workpull/internal/core"
 )
@@ -65,6 +66,7 @@ func (m *Snoozed) ProtoReflect() protoreflect.Message { return m.shadow("Snoozed
 type Dead struct {
 	outcome
 	reason, log string
+	drop        job.Detail
 }
 
 // NewDead gives up on delivery. A reason longer than 1 KiB is cut. The error is a
@@ -84,6 +86,16 @@ func (m *Dead) MessageID() string { return m.id }
 func (m *Dead) WithLog(log string) *Dead {
 	with := *m
 	with.log = codec.CutLog(log)
+	return &with
+}
+
+// WithDrop returns a copy whose job is dropped, and not kept as a dead letter. With job.Failed, the attempt counts as
+// a failure that the handler has dealt with. With job.Canceled it does not count. Any other detail has no effect.
+func (m *Dead) WithDrop(detail job.Detail) *Dead {
+	with := *m
+	if detail == job.Failed || detail == job.Canceled {
+		with.drop = detail
+	}
 	return &with
 }
 

@@ -188,6 +188,8 @@ type progressValues struct {
 	Checkpoint []byte `json:"checkpoint,omitempty"`
 	// Erased is set if the job's record keeps only its id and its end.
 	Erased bool `json:"erased,omitempty"`
+	// Failed is set if the job is dropped because its handler has dealt with its failure.
+	Failed bool `json:"failed,omitempty"`
 	// ReplacedBy is the id of the later job with its unique key for which it was canceled.
 	ReplacedBy string `json:"replacedBy,omitempty"`
 	// RunAt replaces the run-at time of the options. Scheduled is set while the job waits for it. The job

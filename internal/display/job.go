@@ -48,6 +48,8 @@ func Activity(j *job.Info, settings map[string]string) (text string) {
 		text = fmt.Sprintf("was replaced%s by a later job with the unique key %q%s", Optional(" %s", Ago(j.Confirmed)), j.UniqueKey, Optional(": %s", j.ReplacedBy))
 	case j.Detail == job.Canceled:
 		text = "was canceled" + Optional(" %s", Ago(j.Confirmed))
+	case j.Detail == job.Failed:
+		text = "failed" + Optional(" %s", Ago(j.Confirmed)) + ", and its handler has dealt with that"
 	case j.Detail == job.Discarded:
 		text = "was dead, and was dropped" + Optional(" %s", Ago(j.Confirmed))
 	case j.State == job.Dropped:

@@ -1,6 +1,7 @@
 package joboption
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/workpull/operator/job"
@@ -13,10 +14,13 @@ const KindHeader = "kind"
 // option, it may name a lane that does not exist, because an application can have queues that its Producer lacks.
 const QueueHeader = "django-queue"
 
+// celeryQueueHeader is the same for the queue of a Celery task.
+const celeryQueueHeader = "celery-queue"
+
 // WithHeaders returns the options with what they take from the job's headers.
 func WithHeaders(o job.Options, header map[string]string) job.Options {
 	o.Kind = Kind(header[KindHeader])
-	if queue := header[QueueHeader]; o.Lane == "" && queue != job.DefaultLane && job.ValidLane(queue) {
+	if queue := cmp.Or(header[QueueHeader], header[celeryQueueHeader]); o.Lane == "" && queue != job.DefaultLane && job.ValidLane(queue) {
 		o.Lane = strings.Clone(queue)
 	}
 	return o

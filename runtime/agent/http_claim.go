@@ -39,6 +39,6 @@ func (c *serveClaim) explain(cause error) error {
 	if c.needsCall {
 		return cause
 	}
-	return fmt.Errorf("the program imports the package workpull, and serve is not running; call serve, or for a plain HTTP handler "+
+	return fmt.Errorf("the program imports the package workpull, and serve is not running; call serve, wait for Celery's worker, or for a plain HTTP handler "+
 		"set spec.worker.handler.http.path to /?plain (without a manifest, put 'env WORKPULL_SERVE_FILE=' before its command): %w", cause)
 }

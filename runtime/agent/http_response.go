@@ -13,13 +13,18 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/workpull/operator/job"
+	outcomes "github.com/workpull/operator/runtime/internal/attempt"
 	"github.com/workpull/operator/runtime/worker"
 )
 
 func succeeded(response *http.Response) bool { return response.StatusCode/100 == 2 }
 
+// dropDetails are the values of the header Workpull-Drop.
+var dropDetails = []job.Detail{job.Failed, job.Canceled}
+
 // outcomeOf returns what a worker.Handler returns for the response to a job.
-func (p *poster) outcomeOf(ctx context.Context, job *worker.Job, response *http.Response) error {
+func (p *poster) outcomeOf(ctx context.Context, j *worker.Job, response *http.Response) error {
 	if succeeded(response) {
 		return p.outcomeOfSuccess(ctx, response)
 	}
@@ -29,9 +34,13 @@ func (p *poster) outcomeOf(ctx context.Context, job *worker.Job, response *http.
 	postpone := func(outcome func(time.Duration) error) error {
 		return fmt.Errorf("%s; %w", quoteIfCut(refused.reason(""), "Retry-After", value, after), outcome(after))
 	}
+	drop := job.Detail(response.Header.Get("Workpull-Drop"))
 	switch listed := slices.Contains(p.settings.UnavailableOn, code); {
 	case strings.EqualFold(response.Header.Get("Workpull-Broken"), "true"):
 		return worker.Broken(errors.New(refused.reason("")))
+	case slices.Contains(dropDetails, drop):
+		_, reason, _ := strings.Cut(refused.reason(""), ": ") // the status means nothing here
+		return &outcomes.Drop{Reason: errors.New(reason), Detail: drop}
 	case valid && (listed || code == http.StatusServiceUnavailable):
 		return postpone(worker.Unavailable)
 	case listed:
@@ -45,8 +54,8 @@ func (p *poster) outcomeOf(ctx context.Context, job *worker.Job, response *http.
 	if advice == "" && refused.location != "" {
 		return fmt.Errorf("%d: redirects are not followed; set spec.worker.handler.http.path (the handler redirected to %.200s), or exempt the route from a login", code, refused.location)
 	}
-	contentType := cmp.Or(http.Header(p.settings.Headers).Get("Content-Type"), job.ContentType)
-	failure := errors.New(refused.reason(advice, refused.adviceOnJob(job.Body, contentType)))
+	contentType := cmp.Or(http.Header(p.settings.Headers).Get("Content-Type"), j.ContentType)
+	failure := errors.New(refused.reason(advice, refused.adviceOnJob(j.Body, contentType)))
 	if code == http.StatusUnprocessableEntity {
 		return worker.Dead(failure)
 	}

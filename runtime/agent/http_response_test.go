@@ -14,6 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/utils/clock"
 
+	"github.com/workpull/operator/job"
+	outcomes "github.com/workpull/operator/runtime/internal/attempt"
 	"github.com/workpull/operator/runtime/worker"
 	"github.com/workpull/operator/runtime/worker/workertest"
 )
@@ -162,4 +164,13 @@ func TestErrorThatPHPShowsWith200FailsTheAttempt(t *testing.T) {
 		}
 		require.NoError(t, answerWith(t, offline(&settings{}), "200\n\n"+body).Err, "another server")
 	}
+}
+
+func TestAHandlerCanHaveItsJobDropped(t *testing.T) {
+	for value, want := range map[string]job.Detail{"failed": job.Failed, "canceled": job.Canceled, "expired": ""} {
+		got := answerWith(t, offline(&settings{}), "500\nWorkpull-Drop: "+value+"\n\nValueError: no")
+		require.Equal(t, want, outcomes.OutcomeOf(got.Err, outcomes.Stops{}).Drop)
+		require.Equal(t, want != "", got.Err.Error() == "ValueError: no")
+	}
+	require.NoError(t, answerWith(t, offline(&settings{}), "200\nWorkpull-Drop: failed\nContent-Length: 0\n\n").Err)
 }

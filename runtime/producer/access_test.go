@@ -51,6 +51,7 @@ var admitted = map[string]string{
 	"POST /v1/cancel":            "operate",
 
 	"POST /v1/jobs/{id}/reschedule": "operate",
+	"POST /v1/jobs/{id}/start":      "submit operate",
 	"GET /v1/outcomes":              "read operate",
 	"GET /v1/periodic":              "read operate",
 	"GET /v1/periodic/{name}":       "read operate",
@@ -89,7 +90,7 @@ func (r *running) eachRoute(t *testing.T, credential string, check func(route, c
 	for _, to := range documentedRoutes() {
 		path, route := to.Path, to.Method+" "+to.Path
 		require.Contains(t, admitted, route)
-		body, query := "", cmp.Or(map[string]string{"/v1/outcomes": "?tag=a", "/v1/joins": "?tag=a", "/v1/periodic": "?prefix=a", "/v1/stats": "?by=kind"}[path], "?state=dead")
+		body, query := "", cmp.Or(map[string]string{"/v1/outcomes": "?tag=a", "/v1/joins": "?tag=a", "/v1/periodic": "?prefix=a", "/v1/stats": "?by=kind", "/v1/jobs/{id}/start": "?token=1-1"}[path], "?state=dead")
 		if to.Method == "PUT" {
 			body = `{"every":"24h"}`
 		} else if to.Operation.RequestBody != nil {

@@ -82,7 +82,7 @@ func newJobMetrics(endpoint *jobs.Endpoint, pods *intake.WorkerPods) *jobMetrics
 		requeued:  counter("workpull_jobs_requeued_total", "Jobs that were requeued because their worker ended or paused."),
 		rejected:  counter("workpull_jobs_rejected_total", "Runs that a worker rejected, including those that it declared dead and those that used no attempt."),
 		snoozed:   counter("workpull_jobs_snoozed_total", "Runs that ended with a snooze, also because the handler was unavailable."),
-		canceled:  counter("workpull_jobs_canceled_total", "Jobs that were dropped because a client canceled or dropped them, or a later job with their unique key replaced them."),
+		canceled:  counter("workpull_jobs_canceled_total", "Jobs that were dropped because a client canceled or dropped them, their handler gave them up, or a later job with their unique key replaced them."),
 		discarded: counter("workpull_results_discarded_total", "Jobs that were confirmed without their result, because it was too large or could not be encoded."),
 		expired:   counter("workpull_jobs_expired_total", "Jobs that were dropped because their deadline or start-by time had passed."),
 		illegal: counter("workpull_job_illegal_state_changes_total",

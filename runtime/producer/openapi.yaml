@@ -282,6 +282,35 @@ paths:
         "409": {$ref: "#/components/responses/WrongState"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
+  /v1/jobs/{id}/start:
+    post:
+      tags: [jobs]
+      operationId: startJob
+      summary: Ask whether a run is the first to begin its job's work
+      description: A handler sends this before work that must not begin twice. A run that has lost its job gets 409.
+      parameters:
+        - $ref: "#/components/parameters/Id"
+        - {name: token, in: query, required: true, schema: {type: string}, description: The Workpull-Token of the run.}
+        - {name: unless, in: query, schema: {type: string}, description: "A unique key. While an unfinished job has it, the answer is forbidden."}
+      responses:
+        "200":
+          description: After the answer first, the queue has stored the start. A repeated request gets the same answer.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [id, start]
+                properties:
+                  id: {type: string}
+                  start: {type: string, enum: [first, again, forbidden]}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409":
+          description: The run has lost its job, or the job is canceled or has ended.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /v1/jobs/{id}/drop:
     post:
       tags: [jobs]
@@ -893,7 +922,7 @@ components:
     State: {type: string, enum: [scheduled, waiting, running, delayed, dead, confirmed, dropped]}
     Detail:
       type: string
-      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, noRoom, lanePaused, laneFull, slotsKept, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired, canceled, discarded, erased]
+      enum: [stored, buffered, groupFull, rateLimited, otherPod, runsAlone, heldBack, childrenFirst, shortOfTime, shortOfMemory, queueStalled, noRoom, lanePaused, laneFull, slotsKept, laneResting, noPool, keyRunning, awaitsTag, replaced, circuitOpen, confirming, backoff, snoozed, expired, canceled, discarded, failed, erased]
       description: Why the job is in its state.
     Warnings: {type: array, items: {type: string}, description: Sentences for people about what the producer ignored or doubts.}
     Next: {type: string, description: More jobs may match. Repeat the request with this value as `after`.}
@@ -1133,7 +1162,7 @@ components:
         requeued: {type: integer, format: int64, description: Total of jobs that returned from a worker that ended or paused.}
         rejected: {type: integer, format: int64, description: Total of runs that ended with an error.}
         snoozed: {type: integer, format: int64, description: Total of runs that ended with a snooze.}
-        canceled: {type: integer, format: int64, description: "Total of jobs that were dropped because a client canceled or dropped them, or a later job with their unique key replaced them."}
+        canceled: {type: integer, format: int64, description: "Total of jobs that were dropped because a client canceled or dropped them, their handler gave them up, or a later job with their unique key replaced them."}
         expired: {type: integer, format: int64, description: Total of jobs that were dropped at their deadline or start-by time.}
         discardedResults: {type: integer, format: int64, description: "Total of confirmed jobs whose result was too large, or could not be encoded."}
         lost: {type: integer, format: int64, description: Total of jobs that this process has accepted and that its database has lost.}

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/attempt"
 	"github.com/workpull/operator/workpull"
 )
@@ -21,6 +22,8 @@ const (
 	canceled    = "canceled"
 	timedOut    = "timed_out"
 )
+
+var dropOutcomes = map[job.Detail]string{job.Failed: failed, job.Canceled: canceled}
 
 // outcomeError is an error with which a handler chooses its outcome. If a handler's error
 // wraps several, the outermost one counts.
@@ -165,8 +168,11 @@ func (e *endpoint) outcome(r *task) (string, proto.Message, error) {
 		reply, err := withLog(e, workpull.NewBroken, r, log)
 		return failed, reply, err
 	case attempt.Dead:
-		e.logger.Warn("job failed permanently", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		reply, err := withLog(e, workpull.NewDead, r, log)
+		if err == nil && outcome.Drop != "" { // the handler has logged it
+			return dropOutcomes[outcome.Drop], reply.WithDrop(outcome.Drop), nil
+		}
+		e.logger.Warn("job failed permanently", "id", job.MessageID(), "attempt", job.Attempt(), "error", r.err)
 		return dead, reply, err
 	}
 	e.logger.Info("job snoozed", "id", job.MessageID(), "attempt", job.Attempt(), "reason", r.err)

@@ -3,6 +3,8 @@ package attempt
 import (
 	"errors"
 	"time"
+
+	"github.com/workpull/operator/job"
 )
 
 // The outcomes of a call. Package workertest describes them.
@@ -24,6 +26,7 @@ const (
 type Outcome struct {
 	Name  string
 	After time.Duration // of Snoozed and Unavailable; 0 means the longest backoff
+	Drop  job.Detail    // of Dead, if the job is not to be kept
 }
 
 // choice is an error with which a handler chooses its outcome.

@@ -129,8 +129,12 @@ var wireExceptionKinds = map[core.ExceptionKind]wire.Exception_Kind{
 
 func decodeException(m *wire.Exception) (x core.Exception, known bool) {
 	kind, known := exceptionKinds[m.GetKind()]
+	drop := job.Detail(m.GetDrop())
+	if kind != core.Dead || drop != job.Failed && drop != job.Canceled {
+		drop = ""
+	}
 	return core.Exception{
-		Sequence: m.GetSequence(), Kind: kind, Reason: Cut(m.GetReason()), Log: CutLog(m.GetLog()), After: time.Duration(m.GetAfterNanos()), Unanswered: m.GetUnanswered(),
+		Drop: drop, Sequence: m.GetSequence(), Kind: kind, Reason: Cut(m.GetReason()), Log: CutLog(m.GetLog()), After: time.Duration(m.GetAfterNanos()), Unanswered: m.GetUnanswered(),
 		Broken: m.GetBroken() && m.GetUnanswered(), Moved: m.GetMoved() && kind == core.Snoozed, Checkpoint: decodeCheckpoint(m.GetCheckpoint()),
 	}, known
 }
@@ -138,7 +142,7 @@ func decodeException(m *wire.Exception) (x core.Exception, known bool) {
 func encodeException(x core.Exception) *wire.Exception {
 	return &wire.Exception{
 		Sequence: x.Sequence, Kind: wireExceptionKinds[x.Kind], Reason: x.Reason, Log: x.Log, AfterNanos: int64(x.After),
-		Unanswered: x.Unanswered, Broken: x.Broken, Moved: x.Moved, Checkpoint: x.Checkpoint,
+		Unanswered: x.Unanswered, Broken: x.Broken, Moved: x.Moved, Checkpoint: x.Checkpoint, Drop: string(x.Drop),
 	}
 }
 

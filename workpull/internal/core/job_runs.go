@@ -33,6 +33,7 @@ type runHistory struct {
 	setAside       bool          // it is in a line of retries, if it is waiting
 	awaitsResend   bool          // it is dispatched, and waits to be sent again
 	erased         bool          // its record keeps only its id and its end
+	handled        bool          // it is dropped, because its handler has dealt with its failure
 	freeRuns       uint8         // its kept runs that have used no attempt
 	spared         bool          // its latest failure was not charged
 	failedIn       uint32        // the latest series of its kind that has counted it, or 0
@@ -137,7 +138,7 @@ func (j *Job) progress() *Progress {
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
 		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged || t.pagedAtEnd, ReplacedBy: j.successor(),
-		Erased: t.erased, Checkpoint: t.checkpoint,
+		Erased: t.erased, Failed: t.handled, Checkpoint: t.checkpoint,
 	}
 }
 

@@ -169,6 +169,8 @@ type Exception struct {
 	Broken bool
 	// Moved is set in a snooze if the job leaves at a checkpoint, and should go on at once.
 	Moved bool
+	// Drop is job.Failed or job.Canceled if a Dead job should be dropped with that detail, and not be kept as a dead letter.
+	Drop job.Detail
 	// Checkpoint is what the run has last saved, or "".
 	Checkpoint string
 }

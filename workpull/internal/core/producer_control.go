@@ -3,6 +3,7 @@ package core
 import (
 	"time"
 
+	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/workpull/internal/ended"
 )
 
@@ -88,7 +89,8 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		}
 		switch {
 		case j == nil:
-		case j.canceled:
+		case j.canceled || x.Drop == job.Canceled:
+			j.canceled = true
 			p.keepCanceledRun(run, j, x.Log)
 			p.dropReturned(now, b, x, j)
 		case x.Kind == Recalled:
@@ -106,6 +108,10 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 			}
 			b.process.demote()
 			p.snooze(now, j, x.After)
+		case x.Drop == job.Failed:
+			p.countHandled(now, b, j, x.Reason)
+			p.dropHandled(now, now, b, j, x)
+			continue
 		case x.Kind == Dead:
 			p.totalsOf(j).count(jobsRejected)
 			p.lanes.countFailedRun(now, j, b.ranFor(now, j), x.Reason)

@@ -60,6 +60,10 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 	p.noteLateOutcome(now, b, j, nil)
 	p.backlogOf(j).remove(j)
 	p.catchUp(j, &o.HeldAttempt)
+	if x.Drop != "" {
+		p.dropLate(now, b, j, o)
+		return
+	}
 	run := p.describeRun(o.Ended, b, j)
 	if o.Session == p.session {
 		p.keepCheckpoint(j, o.Token, x.Checkpoint)

@@ -99,6 +99,8 @@ func (p *Producer) endOf(now time.Duration, j *Job) (job.State, job.Detail) {
 	switch {
 	case !j.dropped:
 		return job.Confirmed, ""
+	case j.runs != nil && j.runs.handled:
+		return job.Dropped, job.Failed
 	case j.replaced():
 		return job.Dropped, job.Replaced
 	case p.clock.hasExpired(now, j):

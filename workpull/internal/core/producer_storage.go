@@ -101,7 +101,7 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 	j.Attempt = max(1, k.Attempt)
 	t := j.editRuns()
 	t.interruptions, t.deaths, t.failures = k.Interruptions, k.Deaths, keepLast(k.Failures)
-	t.paged, t.erased, t.checkpoint = k.Paged, k.Erased, k.Checkpoint
+	t.paged, t.erased, t.handled, t.checkpoint = k.Paged, k.Erased, k.Failed, k.Checkpoint
 	for _, f := range t.failures {
 		if !k.Dead {
 			t.podFailures = append(t.podFailures, podFailure{pod: podName(f.Worker), at: f.At})

@@ -63,6 +63,8 @@ type Progress struct {
 	Checkpoint string
 	// Erased is set if its record keeps only its id and its end.
 	Erased bool
+	// Failed is set with Dropped if its handler has dealt with its failure.
+	Failed bool
 	// ReplacedBy is the id of the later job with its unique key for which it was canceled, or "".
 	ReplacedBy string
 	// Done is set if a worker completed a canceled job. It replaces Dropped, and keeps a

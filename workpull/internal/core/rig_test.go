@@ -29,6 +29,7 @@ type rig struct {
 	silent      bool                       // a job that fails gets no answer
 	snoozes     bool                       // a job that fails is snoozed
 	dooms       bool                       // a job that fails is declared dead
+	drops       job.Detail                 // and is dropped with this detail
 	restarted   func(pod int)              // is called for the effect RestartWorker
 	frozen      func(pod int) bool         // such a pod gets no message; may be nil
 	options     func(job int) job.Options  // may be nil
@@ -282,7 +283,7 @@ func (w *rig) work(i, n int, e Effect) {
 			if w.snoozes {
 				x.Kind, x.After = Snoozed, time.Second
 			} else if w.dooms {
-				x.Kind = Dead
+				x.Kind, x.Drop = Dead, w.drops
 			}
 			w.c[i].Declined(w.now, actor, e.Session, e.Binding, d.ID, x)
 		} else {

@@ -22,6 +22,7 @@ func Timeline(j *job.Info, ready time.Time, kept []Run) job.Timeline {
 	switch {
 	case j.Detail == job.Erased || j.State.Finished() && j.Attempt == 0: // only its end is known
 		t.steps = t.steps[:0]
+	case j.Detail == job.Failed: // its last step is the failed run
 	case j.State == job.Confirmed:
 		last.Outcome = job.RunSucceeded
 		t.addRun(&last)

@@ -29,7 +29,11 @@ func (o runOutcome) exception(job int32, sequence uint64) core.Exception {
 	case moved:
 		return core.Exception{Sequence: sequence, Kind: core.Snoozed, After: time.Second, Moved: true}
 	case hopeless:
-		return core.Exception{Sequence: sequence, Kind: core.Dead, Reason: "hopeless"}
+		x := core.Exception{Sequence: sequence, Kind: core.Dead, Reason: "hopeless"}
+		if job%5 == 4 {
+			x.Drop = "failed"
+		}
+		return x
 	default:
 		return core.Exception{Sequence: sequence, Kind: core.Rejected, Reason: "bad", Unanswered: o == unanswered}
 	}
@@ -48,6 +52,10 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 		w.noteFailure(j)
 	}
 	s, held := w.core.Explain(j.id)
+	if x.Drop != "" {
+		w.judgeHandled(en.job, held, &s)
+		return
+	}
 	if j.pastDeadline(w.now) && (!held || s.Canceled) { // it has expired in the same turn
 		return
 	}
@@ -87,4 +95,12 @@ func (w *World) judgeDeclined(b *binding, x core.Exception) {
 			w.fail("dead letters", "%s is declared dead and is %+v", j.id, s)
 		}
 	}
+}
+
+// judgeHandled checks that a job whose handler has dealt with its failure is dropped, whatever the comparisons want.
+func (w *World) judgeHandled(n int32, held bool, s *core.Explanation) {
+	if held && s.State != core.StateConfirming {
+		w.fail("a handled failure ends its job", "%s is %+v", w.jobs[n].id, *s)
+	}
+	w.noteDropped(n)
 }

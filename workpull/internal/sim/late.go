@@ -123,6 +123,9 @@ func (w *World) judgeLateDecline(l *lateDecline) {
 	if held == nil || held.Revision() != l.revision || s.Attempt != l.before.Attempt {
 		w.noteFailure(j)
 	}
+	if l.Drop != "" && l.before.Attempt != 0 && l.before.State != core.StateConfirming && (held == nil || s.State == core.StateConfirming) {
+		w.judgeHandled(jobNumber(j.id), held != nil, &s)
+	}
 	if held == nil || s.State == core.StateConfirming || l.before.Attempt == 0 {
 		return
 	}

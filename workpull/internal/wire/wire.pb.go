@@ -611,7 +611,9 @@ type Exception struct {
 	// With KIND_SNOOZED: the job leaves at a checkpoint, and should go on at once.
 	Moved bool `protobuf:"varint,8,opt,name=moved,proto3" json:"moved,omitempty"`
 	// The JSON that the run has last saved, in at most 4 KiB.
-	Checkpoint    string `protobuf:"bytes,9,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"`
+	Checkpoint string `protobuf:"bytes,9,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"`
+	// With KIND_DEAD: "failed" or "canceled" if the job should be dropped with that detail.
+	Drop          string `protobuf:"bytes,10,opt,name=drop,proto3" json:"drop,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -705,6 +707,13 @@ func (x *Exception) GetMoved() bool {
 func (x *Exception) GetCheckpoint() string {
 	if x != nil {
 		return x.Checkpoint
+	}
+	return ""
+}
+
+func (x *Exception) GetDrop() string {
+	if x != nil {
+		return x.Drop
 	}
 	return ""
 }
@@ -1787,7 +1796,7 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\"1\n" +
 	"\x05Range\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\x04R\x05first\x12\x12\n" +
-	"\x04last\x18\x02 \x01(\x04R\x04last\"\xfb\x02\n" +
+	"\x04last\x18\x02 \x01(\x04R\x04last\"\x8f\x03\n" +
 	"\tException\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x124\n" +
@@ -1802,7 +1811,9 @@ const file_workpull_internal_wire_wire_proto_rawDesc = "" +
 	"\x05moved\x18\b \x01(\bR\x05moved\x12\x1e\n" +
 	"\n" +
 	"checkpoint\x18\t \x01(\tR\n" +
-	"checkpoint\"c\n" +
+	"checkpoint\x12\x12\n" +
+	"\x04drop\x18\n" +
+	" \x01(\tR\x04drop\"c\n" +
 	"\x04Kind\x12\x14\n" +
 	"\x10KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rKIND_REJECTED\x10\x01\x12\x11\n" +

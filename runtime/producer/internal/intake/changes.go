@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"fmt"
 	"log/slog"
 	"net/http"
 
@@ -62,6 +63,17 @@ func (h *changeHandler) reschedule(w http.ResponseWriter, r *http.Request) {
 	j, err := h.jobs.Reschedule(r.Context(), r.PathValue("id"), options.RunAt)
 	h.views.pods.addPodNames(&j)
 	h.views.respond(w, err, http.StatusOK, j)
+}
+
+func (h *changeHandler) start(w http.ResponseWriter, r *http.Request) {
+	query := r.URL.Query()
+	run := workpull.StartRequest{MessageID: r.PathValue("id"), Unless: query.Get("unless")}
+	if _, err := fmt.Sscanf(query.Get("token")+"\n", "%d-%d\n", &run.Epoch, &run.Token); err != nil {
+		badInput(fmt.Sprintf("the parameter token is %.60q", query.Get("token")), "the Workpull-Token of the job's run").write(w)
+		return
+	}
+	start, err := h.jobs.Start(r.Context(), run)
+	h.views.respond(w, err, http.StatusOK, job.Started{ID: run.MessageID, Start: start})
 }
 
 func (h *changeHandler) redriveAll(w http.ResponseWriter, r *http.Request) {

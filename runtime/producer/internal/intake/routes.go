@@ -30,6 +30,7 @@ func newRoutes(submit *submitHandler, query *queryHandler, results *resultHandle
 		{"POST", []string{"v1", "jobs", "{id}", "redrive"}, noInput, change.checked(change.redrive), auth.Change, false},
 		{"POST", []string{"v1", "jobs", "{id}", "reschedule"}, runAtInput, change.checked(change.reschedule), auth.Change, false},
 		{"POST", []string{"v1", "jobs", "{id}", "drop"}, noInput, change.checked(change.drop), auth.Change, false},
+		{"POST", []string{"v1", "jobs", "{id}", "start"}, startInput, change.checked(change.start), auth.Submit, false},
 		{"GET", []string{"v1", "jobs", "{id}", "timeline"}, noInput, query.timeline, auth.Read, false},
 		{"GET", []string{"v1", "status"}, noInput, status.status, auth.Read, false},
 		{"GET", []string{"v1", "count"}, selectionInput, query.count, auth.Read, false},

@@ -74,6 +74,7 @@ const (
 	batchInput           // the body, the options and the trace context
 	runAtInput           // the header of the run-at time
 	entryInput           // the body
+	startInput           // the parameters token and unless
 	selectionInput       // the parameters of a selection; it refuses all others
 )
 
@@ -81,7 +82,8 @@ const (
 func (in input) submits() bool { return in == jobInput || in == batchInput }
 
 func (in input) readsParameter(name string) bool {
-	return in == jobInput && name == "id" || (in == jobInput || in == waitInput) && name == waitParameter
+	return in == jobInput && name == "id" || (in == jobInput || in == waitInput) && name == waitParameter ||
+		in == startInput && (name == "token" || name == "unless")
 }
 
 // ignored returns a warning for each part of a request that its route does not read. It refuses a query that cannot be

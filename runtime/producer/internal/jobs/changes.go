@@ -117,6 +117,20 @@ func (s *Service) Reschedule(ctx context.Context, id string, runAt time.Time) (j
 	return j, err
 }
 
+// Start marks a running job as started, and returns when the queue has stored that.
+func (s *Service) Start(ctx context.Context, r workpull.StartRequest) (job.Start, error) {
+	ctx, release := s.WithTimeout(ctx)
+	defer release()
+	start, err := s.config.Controller.Start(ctx, r)
+	switch {
+	case errors.Is(err, workpull.ErrNotHeld):
+		return "", refuse(Conflict, fmt.Sprintf("the run with this token does not hold job %q, or the job is canceled", r.MessageID), "no work on this job")
+	case err != nil:
+		return "", unavailable(fmt.Sprintf("the start of job %q may not be stored yet: %s", r.MessageID, s.Availability.ReasonOr("the queue has not answered")))
+	}
+	return start, nil
+}
+
 // Select selects the jobs for RedriveAll and CancelAll. Unlike List, it first waits until the queue has stored all
 // earlier changes. A repeated request no longer selects the jobs that its first try has changed, so it must not succeed
 // before those changes are stored.

@@ -144,6 +144,8 @@ func wasDropped(j *job.Info, cause Cause, wanted string) *Error {
 		how = "canceled"
 	case j.Detail == job.Erased:
 		how = "erased"
+	case j.Detail == job.Failed:
+		how = "given up by its handler"
 	case j.Detail == job.Discarded:
 		how = "dead, and was dropped"
 	case mayBeReplaced(j):

@@ -57,6 +57,7 @@ type Controller interface {
 	Redrive(ctx context.Context, id string) error
 	Drop(ctx context.Context, id string) error
 	Reschedule(ctx context.Context, id string, runAt time.Time) error
+	Start(ctx context.Context, r workpull.StartRequest) (job.Start, error)
 	Cancel(ctx context.Context, id string) (running bool, err error)
 	RedriveAll(ctx context.Context, jobs []workpull.SelectedJob) (changed int, err error)
 	CancelAll(ctx context.Context, jobs []workpull.SelectedJob) (changed int, err error)
@@ -295,6 +296,15 @@ func (e *Endpoint) Drop(ctx context.Context, id string) error {
 func (e *Endpoint) Reschedule(ctx context.Context, id string, runAt time.Time) error {
 	defer e.expire()
 	return e.do(func(pid *actor.PID) error { return workpull.Reschedule(ctx, pid, id, runAt) })
+}
+
+// Start implements Controller.
+func (e *Endpoint) Start(ctx context.Context, r workpull.StartRequest) (start job.Start, err error) {
+	err = e.do(func(pid *actor.PID) error {
+		start, err = workpull.Start(ctx, pid, r)
+		return err
+	})
+	return start, err
 }
 
 // Cancel implements Controller.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/workpull/operator/internal/joboption"
 	"github.com/workpull/operator/internal/podenv"
 	"github.com/workpull/operator/job"
 	"github.com/workpull/operator/runtime/internal/jobpb"
@@ -47,6 +48,9 @@ func (s *Service) Copy(ctx context.Context, id string) (*jobpb.Job, job.Options,
 		j, err = s.find(ctx, id)
 	}
 	o := job.Options{Timeout: j.Timeout, MaxAttempts: j.MaxAttempts, Priority: j.Priority, Group: j.Group, Lane: j.Options.Lane, After: j.After}
+	if o.Lane == joboption.WithHeaders(job.Options{}, payload.GetHeader()).Lane { // as an option, it would have to exist
+		o.Lane = ""
+	}
 	if !strings.HasPrefix(j.UniqueKey, job.PeriodicKeyPrefix) {
 		o.UniqueKey = j.UniqueKey
 	}

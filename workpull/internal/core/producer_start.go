@@ -1,0 +1,51 @@
+package core
+
+import (
+	"fmt"
+	"time"
+)
+
+// A handler whose work must not begin twice asks before it begins (docs/decisions/052-celery.md). The mark of that start is the
+// job's checkpoint, so it is stored and fenced like one. The handler may begin once the queue has it.
+
+// Start is the answer to such a handler.
+type Start uint8
+
+// The answers.
+const (
+	// StartLost means that the run does not hold its job, or that the job is canceled.
+	StartLost Start = iota
+	// StartFirst means that the run has the mark.
+	StartFirst
+	// StartAgain means that an earlier run has started, or has saved a checkpoint.
+	StartAgain
+)
+
+// MarkStart marks a job as started by the run that was dispatched with an epoch and a token. A checkpoint of null is no mark, so
+// a run can give back a job that it has not begun after all.
+func (p *Producer) MarkStart(now time.Duration, id string, epoch, token uint64) Start {
+	j := p.held.get(id)
+	if p.stopped || j == nil || j.state != jobDispatched || j.canceled {
+		return StartLost
+	}
+	if j.RunsAdopted() && !j.binding.adopted.is(epoch, token) || !j.RunsAdopted() && (epoch != p.lastingEpoch() || token != j.token) {
+		return StartLost
+	}
+	switch mark := fmt.Sprintf(`{"startedBy":"%d-%d"}`, epoch, token); j.Checkpoint() {
+	case mark:
+	case "", "null":
+		p.keepCheckpoint(j, j.token, mark)
+		p.writeNext(now)
+	default:
+		return StartAgain
+	}
+	return StartFirst
+}
+
+// HoldsKey reports whether an unfinished job has a unique key.
+func (p *Producer) HoldsKey(key string) bool {
+	for range p.keys.unfinished(key) {
+		return true
+	}
+	return false
+}
