@@ -33,7 +33,8 @@ test-servers: servers-setup ## Run the manual's table of servers with the real o
 	PATH="$(SERVERS)/bin:$$PATH" go test -count 1 -vet=off -v -run '^TestServers' ./cmd/kubectl-workpull -args -servers $(SERVERS)
 
 # What users run with serve. Node.js gets its packages from the lock file in testdata.
-FRAMEWORK_PACKAGES := python=3.13 django=6 psycopg=3 psycopg-pool sentry-sdk=2 opentelemetry-sdk pandas pydantic gevent bun pyright
+FRAMEWORK_PACKAGES := python=3.13 django=6 psycopg=3 psycopg-pool sentry-sdk=2 opentelemetry-sdk pandas pydantic gevent bun pyright \
+  celery=5.6 django-celery-results redis-py redis-server
 FRAMEWORK_TESTDATA := cmd/kubectl-workpull/testdata/frameworks
 FRAMEWORKS := $(BIN)/frameworks-$(firstword $(shell echo $(FRAMEWORK_PACKAGES) | cat - $(FRAMEWORK_TESTDATA)/package-lock.json | cksum))
 

@@ -144,6 +144,10 @@ class Calls:
     def reschedule(self, id: str, run_at: datetime | timedelta) -> Steps[JobInfo]:
         return self._about(id, "POST", "/reschedule", {"workpull-run-at": format_run_at(run_at)})
 
+    def start(self, id: str, token: str, unless: str) -> Steps[str]:
+        query = urlencode({"token": token, "unless": unless})
+        return str((yield from self._read(f"{job_path(id)}/start?{query}", "start", "POST"))["start"])
+
     def timeline(self, id: str) -> Steps[Timeline]:
         return cast(Timeline, (yield from self._read(job_path(id) + "/timeline", "steps")))
 

@@ -287,6 +287,7 @@ class Answer(NamedTuple):
     content_type: str = "text/plain; charset=utf-8"
     retry_after: int = 0  # seconds
     result_error: str = ""  # why a job that is done has no result
+    drop: str = ""  # "failed" or "canceled", if the handler has dealt with that end itself
 
 
 @dataclasses.dataclass(slots=True)

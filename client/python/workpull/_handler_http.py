@@ -118,6 +118,8 @@ class Connection(asyncio.Protocol):
             head += f"Retry-After: {answer.retry_after}\r\n"
         if answer.result_error:
             head += f"Workpull-Result-Error: {answer.result_error}\r\n"
+        if answer.drop:
+            head += f"Workpull-Drop: {answer.drop}\r\n"
         if uninterrupted:
             head += "Workpull-Uninterrupted: true\r\n"
         if self._last:

@@ -14,7 +14,6 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
-from . import _claim
 from ._call import Hook
 from ._handler import Answer, RunningJob
 from ._handler_http import Connection
@@ -22,6 +21,7 @@ from ._handler_log import follow_logging
 from ._handler_run import Run, Runner
 from ._isolation import start_daemon
 from ._kinds import as_handler
+from ._listener import close_in_child, listen
 
 _EXIT_GRACE = 3  # seconds that canceled handlers have after SIGTERM
 _ANY_CONCURRENCY = 10_000  # without the agent's variable
@@ -79,8 +79,7 @@ class _Server:
             raise TypeError(f"around is {type(around).__name__}; wanted a function that takes a job and returns a context manager")
         concurrency = os.environ.get("WORKPULL_CONCURRENCY", "")
         self.concurrency = concurrency.isdecimal() and int(concurrency) or _ANY_CONCURRENCY
-        _allow_connections(self.concurrency if concurrency else 0)
-        self._listener, self._loop = _listen(), loop
+        self._listener, self._loop = listen(self.concurrency if concurrency else 0), loop
         self.runner = Runner(handler, around, loop, self.concurrency)
         self._connections: set[Connection] = set()
         self._runs: dict[Connection, Run] = {}
@@ -173,11 +172,8 @@ class _Server:
         self._changed.set()
 
     def _leave_to_parent(self) -> None:
-        """Run in a forked child, such as one of multiprocessing. With the sockets, it would hide a crash of its parent."""
-        sockets = [self._listener, *(connection.transport.get_extra_info("socket") for connection in self._connections)]
-        with open(os.devnull) as null:
-            for number in {each.fileno() for each in sockets} - {-1}:
-                os.dup2(null.fileno(), number, inheritable=False)  # the socket's object still closes that number
+        """Run in a forked child, such as one of multiprocessing."""
+        close_in_child(self._listener, self._connections)
         if self._has_signal:
             self._has_signal = False
             signal.set_wakeup_fd(-1)
@@ -187,30 +183,3 @@ class _Server:
 
 def _unblock_sigterm() -> None:
     signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
-
-
-def _allow_connections(slots: int) -> None:
-    """Each slot has a connection, and many systems allow a process only 1,024 files unless it asks for more."""
-    import resource  # Windows lacks it
-
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if 0 <= soft < 4 * slots:
-        with suppress(OSError, ValueError):
-            resource.setrlimit(resource.RLIMIT_NOFILE, (soft + 2 * slots if hard < 0 else min(hard, soft + 2 * slots), hard))
-
-
-def _listen() -> socket.socket:
-    own_port = _claim.make()
-    variable = "WORKPULL_SERVE_PORT" if own_port else "PORT"
-    port = os.environ.get(variable, "")
-    if not (port.isdecimal() and 0 < int(port) < 65536):
-        raise RuntimeError(f'the variable {variable} is "{port}"; wanted a port, which a pool with `worker: {{handler: {{http: {{}}}}}}` '
-                           "sets. On your machine, start this program with `kubectl workpull dev -- python3 worker.py`")
-    try:
-        listener = socket.create_server(("127.0.0.1", int(port)), backlog=socket.SOMAXCONN)
-    except OSError as error:
-        wanted = "that port left to serve" if own_port else "no other server on PORT, such as one for health checks"
-        raise RuntimeError(f"cannot listen on port {port}: {os.strerror(error.errno or 0)}; wanted {wanted}, "
-                           'and with multiprocessing, serve under `if __name__ == "__main__":`') from None
-    listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # connections inherit it
-    return listener
