@@ -78,6 +78,19 @@ e2e-python-image: languages-setup
 	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-python:$(IMAGE_TAG)" --tree $(ROOT)/build/images/python \
 	  --out $(ROOT)/build/images/e2e-python.tar --entrypoint /usr/bin/python3,/app/worker.py
 
+# The oldest Celery that works, for the version of Debian's Python. Its test builds and loads the image.
+E2E_CELERY := $(BIN)/celery-5.4
+
+.PHONY: e2e-celery-image
+e2e-celery-image: languages-setup
+	@[ -n "$(CONDA)" ] || { echo "Celery comes from conda-forge: install micromamba or conda" >&2; exit 1; }
+	[ -e $(E2E_CELERY)/bin/celery ] || $(CONDA) create --yes --quiet --prefix $(E2E_CELERY) --override-channels --channel conda-forge python=3.11 celery=5.4
+	@mkdir -p build/images
+	rm -rf build/images/celery
+	test/e2e/celery-tree.sh build/images/celery $(E2E_CELERY)
+	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-celery:$(IMAGE_TAG)" --tree $(ROOT)/build/images/celery \
+	  --out $(ROOT)/build/images/e2e-celery.tar --entrypoint /usr/bin/celery
+
 .PHONY: e2e-shell-image
 e2e-shell-image:
 	@mkdir -p build/images

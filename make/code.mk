@@ -96,7 +96,7 @@ lint-js: $(JS_TOOLS) ## Run ESLint and tsc
 	$(JS_TOOLS)/.bin/tsc --project tools/js/tsconfig.node.json --typeRoots $(JS_TOOLS)/@types
 
 PYTHON_CLIENT := client/python/workpull $(wildcard client/python/*.py client/testdata/*.py) test/e2e/caller.py
-PYTHON_CLIENT += bench/languages/queues examples/python/worker.py examples/models/models.py $(wildcard cmd/kubectl-workpull/testdata/serve/*.py test/released/testdata/*.py)
+PYTHON_CLIENT += bench/languages/queues examples/python/worker.py examples/models/models.py examples/celery/proj.py $(wildcard cmd/kubectl-workpull/testdata/serve/*.py test/released/testdata/*.py)
 
 # All clones share mypy's cache, so that it checks the types of the standard library and aiohttp only once.
 .PHONY: lint-python

@@ -33,7 +33,7 @@ ALIGNED := . relay bench tools tools/helm tools/kustomize $(wildcard test/cluste
 CHECKS := vet lint lint-words lint-go lint-workflows verify verify-api testrun quick test test-all test-exact test-real test-uncached test-others test-controllers test-modules test-charts test-programs \
   test-long test-servers test-frameworks test-relay test-released test-karpenter test-clients brokers race conformance verify-conformance \
   check-all crash memory link fuzz mutants sim sim-scaling soak soak-pools \
-  bench-elastic bench-idle bench-replay e2e e2e-smoke e2e-up e2e-images e2e-python-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down
+  bench-elastic bench-idle bench-replay e2e e2e-smoke e2e-up e2e-images e2e-python-image e2e-celery-image e2e-shell-image e2e-run e2e-down chaos chaos-run cluster-build cluster-up cluster-down
 $(CHECKS): export GOFLAGS := -buildvcs=false -trimpath $(FAST)
 $(CHECKS): export CGO_ENABLED := 0
 

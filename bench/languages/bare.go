@@ -55,15 +55,20 @@ func newBare(dir string, w workload) (*bare, error) {
 		case <-r.Context().Done():
 		}
 	})
+	// Celery's transport makes these requests too.
+	routes.HandleFunc("POST /v1/jobs/{id}/start", b.storing(func(w http.ResponseWriter, _ *http.Request, _ []byte) { fmt.Fprint(w, `{"start":"first"}`) }))
+	for _, path := range []string{"/v1/periodic", "/v1/periodic/{name}"} {
+		routes.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"name":"","entries":[]}`) })
+	}
 	b.Server = httptest.NewServer(routes)
 	return b, nil
 }
 
 func (b *bare) storing(answer func(http.ResponseWriter, *http.Request, []byte)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		body := make([]byte, r.ContentLength)
+		body := make([]byte, r.ContentLength, r.ContentLength+1)
 		_, err := io.ReadFull(r.Body, body)
-		if err := errors.Join(err, b.sync(body)); err != nil {
+		if err := errors.Join(err, b.sync(append(body, '\n'))); err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest) // which no client repeats
 			return
 		}
@@ -176,7 +181,8 @@ func (s *stage) startBareWorker(ctx context.Context, slots int) error {
 
 // post runs a job on a kept connection, and returns its result.
 func post(to net.Conn, answers *bufio.Reader, job bareJob) ([]byte, error) {
-	head := fmt.Appendf(nil, "POST / HTTP/1.1\r\nWorkpull-Header-Kind: %s\r\nContent-Length: %d\r\n\r\n", job.header.Get("Workpull-Header-Kind"), len(job.body))
+	head := fmt.Appendf(nil, "POST / HTTP/1.1\r\nWorkpull-Id: %s\r\nWorkpull-Header-Kind: %s\r\nContent-Length: %d\r\n\r\n",
+		to.LocalAddr(), job.header.Get("Workpull-Header-Kind"), len(job.body))
 	if _, err := (&net.Buffers{head, job.body}).WriteTo(to); err != nil {
 		return nil, err
 	}

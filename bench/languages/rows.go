@@ -28,6 +28,7 @@ var (
 	python     = queue{name: "Workpull", driver: "workpull", rate: 20_000, bulk: true}
 	asyncio    = queue{name: "Workpull", driver: "workpull_async"}
 	django     = queue{name: "Workpull", driver: "workpull_django", rate: 3000}
+	transport  = queue{name: "Workpull", driver: "celery", rate: 1000, bulk: true}
 	typeScript = queue{name: "Workpull", driver: "workpull", node: true}
 
 	alone = []queue{{name: "The function alone", driver: "alone", store: noStore, rate: 12_000, bulk: true}}
@@ -89,6 +90,8 @@ func rows() []row {
 		{"Python worker's start", python, workload{call: workerStart}, all, ofBest(1)},
 		{"Django `enqueue`", django, workload{call: submit, django: true}, inDjango, ofSynced(1.3)},
 		{"Django worker", django, workload{call: work, django: true}, inDjango, ofBest(2)},
+		{"Celery `apply_async`", transport, workload{call: submit}, celery, ofSynced(1.5)},
+		{"Celery worker, 8 processes", transport, workload{call: work, slots: 8}, celery, ofSynced(1.5)},
 		{"TypeScript `submit`", typeScript, workload{call: submit}, bullMQ, ofSynced(0.8)},
 		{"TypeScript `submit`, 64 callers", typeScript, workload{call: submit, callers: 64}, bullMQ, ofSynced(1)},
 		{"TypeScript `submit`, 100 kB", typeScript, workload{call: submit, large: true}, bullMQ, ofSynced(1)},

@@ -1,5 +1,5 @@
 # mypy: disable-error-code="import, misc"
-"""Celery. It stores results only in the rows that need them."""
+"""Celery on Redis or on Workpull. It stores results only in the rows that need them."""
 
 from celery import Celery, chord
 
@@ -7,6 +7,8 @@ from . import HANDLER, LANES, OPTION, SLOTS, URL, handle, lane
 
 app = Celery(broker=URL, backend=URL if HANDLER == "echo" or OPTION == "tags" else None)
 app.conf.update(task_default_queue=LANES[0], task_queues={name: {} for name in LANES})
+if URL.startswith("http"):
+    app.conf.update(broker_url=URL.replace("http", "workpull"), broker_transport="workpull.celery:Transport")
 task = app.task(handle)
 
 
