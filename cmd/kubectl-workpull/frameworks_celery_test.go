@@ -117,9 +117,9 @@ beat_schedule = {"often": {"task": "proj.tick", "schedule": 10, "args": ["often"
 	a.check("", "Tasks.test_result_and_base_class Beat.test_entries Beat.test_each_run_publishes_one_task Beat.test_the_weekday_of_a_day_of_the_month")
 	require.Contains(t, a.refused("celery -A proj beat --scheduler celery.beat:Scheduler"), "a second time")
 
-	a.configure(schedule)
+	a.configure(schedule + "from celery.schedules import schedule\nclass Own(schedule): pass\nbeat_schedule['own'] = {'task': 'proj.tick', 'schedule': Own(1), 'args': ['own']}")
 	p.do("restart")
-	a.check("", "WithoutBeat")
+	a.check("", "WithoutBeat.test_entries_are_removed WithoutBeat.test_celery_beat_publishes_a_schedule_of_its_own_class")
 }
 
 func TestFrameworksWakeACeleryPoolForItsSchedule(t *testing.T) {

@@ -386,6 +386,13 @@ class WithoutBeat(Case):
         proj.add.delay(1, 1).get(WAIT)
         eventually(lambda: not list(client.list_periodic()))
 
+    def test_celery_beat_publishes_a_schedule_of_its_own_class(self):
+        beat = subprocess.Popen(["celery", "-A", "proj", "beat"])
+        eventually(lambda: len(notes("tick", "own")) >= 2)
+        beat.terminate()
+        beat.wait()
+        self.assertEqual(list(client.list_periodic()), [])
+
 
 class Reported(Case):
     def test_failure(self):
