@@ -89,7 +89,7 @@ e2e-celery-image: languages-setup
 	rm -rf build/images/celery
 	test/e2e/celery-tree.sh build/images/celery $(E2E_CELERY)
 	cd tools && go run ./mkimage --ref "$(IMAGE_PREFIX)/e2e-celery:$(IMAGE_TAG)" --tree $(ROOT)/build/images/celery \
-	  --out $(ROOT)/build/images/e2e-celery.tar --entrypoint /usr/bin/celery
+	  --out $(ROOT)/build/images/e2e-celery.tar --entrypoint /usr/bin/python3
 
 .PHONY: e2e-shell-image
 e2e-shell-image:
