@@ -49,7 +49,6 @@ func TestCeleryExampleFollowsItsLoadAndARollout(t *testing.T) {
 		p.Spec.Template.Spec.Containers[0].WorkingDir = "/app"
 		workerEnv(p, "CELERY_WORKER_LOGFILE", "/records/%h.log")
 	}))
-	w.awaitProducer("app")
 	w.eventually("a worker has stored the schedule", func() error {
 		entries, err := w.plugin().try("", "periodic", "app")
 		if err == nil && !strings.Contains(entries, "celery:proj:nightly") {
