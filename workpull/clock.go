@@ -24,6 +24,7 @@ func (c clock) resume(v *progressValues, now time.Duration, wall time.Time) *cor
 		Attempt: v.Attempt, Interruptions: v.Interruptions, Deaths: v.Deaths,
 		Dead: v.Fate == FateDead, Dropped: v.Fate == FateDropped, Canceled: v.Canceled, Done: v.Done,
 		RunAt: v.RunAt, Scheduled: v.Scheduled, Paged: v.paged, ReplacedBy: v.ReplacedBy, Erased: v.Erased, Failed: v.Failed, Checkpoint: string(v.Checkpoint),
+		SavedBy: core.RunID{Epoch: v.SavedBy[0], Token: v.SavedBy[1]},
 	}
 	k.Failures = slices.Grow(k.Failures, len(v.Failures))
 	for _, f := range v.Failures {
@@ -67,7 +68,7 @@ func (c clock) progress(saves []core.SavedProgress) ([]JobProgress, error) {
 		v.Snoozed, v.Canceled, v.Done = k.Snoozed || k.Scheduled, k.Canceled, k.Done
 		v.RunAt, v.Scheduled, v.ReplacedBy, v.Erased, v.Failed = k.RunAt, k.Scheduled, k.ReplacedBy, k.Erased, k.Failed
 		if k.Checkpoint != "" {
-			v.Checkpoint = []byte(k.Checkpoint)
+			v.Checkpoint, v.SavedBy = []byte(k.Checkpoint), [2]uint64{k.SavedBy.Epoch, k.SavedBy.Token}
 		}
 	}
 	return list, nil

@@ -186,6 +186,8 @@ type progressValues struct {
 	Done     bool `json:"done,omitempty"`
 	// Checkpoint is in Base64, so that it has none of the texts that a search in the JSON looks for.
 	Checkpoint []byte `json:"checkpoint,omitempty"`
+	// SavedBy has the epoch and the token of the run that has saved it.
+	SavedBy [2]uint64 `json:"savedBy,omitzero"`
 	// Erased is set if the job's record keeps only its id and its end.
 	Erased bool `json:"erased,omitempty"`
 	// Failed is set if the job is dropped because its handler has dealt with its failure.

@@ -40,7 +40,7 @@ func Start(ctx context.Context, producer *actor.PID, r StartRequest) (job.Start,
 			forbidden = true
 			return true
 		}
-		start = p.MarkStart(now, r.MessageID, r.Epoch, r.Token) // again in each turn, because a reload forgets what was not stored
+		start = p.MarkStart(now, r.MessageID, core.RunID{Epoch: r.Epoch, Token: r.Token}) // again in each turn, because a reload forgets what was not stored
 		return start != core.StartFirst || p.Kept(r.MessageID)
 	})
 	switch {

@@ -11,7 +11,6 @@ const maxHistory = 32
 
 // runHistory records the runs of a job that did not succeed.
 type runHistory struct {
-	interruptions  uint32
 	failures       []Failure
 	openAttempts   []openAttempt // the last maxHistory
 	deaths         uint32        // workers that died while they held the job
@@ -37,10 +36,11 @@ type runHistory struct {
 	freeRuns       uint8         // its kept runs that have used no attempt
 	spared         bool          // its latest failure was not charged
 	failedIn       uint32        // the latest series of its kind that has counted it, or 0
+	interruptions  uint32
 	outage         outageMark
 	crash          crashMark
 	checkpoint     string
-	savedBy        uint64 // the token of the run that has saved it in this session, or 0
+	savedBy        RunID // the run that has saved it, if that is known
 	canary         canary.Mark
 	countedBytes   int // its share of the memoryEstimate
 }
@@ -138,7 +138,7 @@ func (j *Job) progress() *Progress {
 		Delayed: j.state == jobDelayed, Dead: j.state == jobDead, Dropped: j.dropped || j.canceled,
 		Snoozed: j.state == jobDelayed && t.snoozed, Canceled: j.canceled, Done: j.state == jobEnding && !j.dropped,
 		RunAt: j.runAt().time(), Scheduled: j.state == jobScheduled, Paged: t.paged || t.pagedAtEnd, ReplacedBy: j.successor(),
-		Erased: t.erased, Failed: t.handled, Checkpoint: t.checkpoint,
+		Erased: t.erased, Failed: t.handled, Checkpoint: t.checkpoint, SavedBy: t.savedBy,
 	}
 }
 

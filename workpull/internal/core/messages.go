@@ -239,4 +239,6 @@ type Outcome struct {
 	Result   *Result
 	// Ended is when the worker actor answered. Each controller expresses this time on its own clock.
 	Ended time.Duration
+
+	run RunID // if the producer has made the outcome from a control message, which lacks the epoch
 }

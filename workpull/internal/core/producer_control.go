@@ -37,7 +37,7 @@ func (p *Producer) Control(now time.Duration, from Peer, m *Control) {
 	b.noteOldest(nil)
 	p.noteStarted(now, b, min(m.Started, b.dispatched))
 	b.reported.note(now, b.job(m.Started), b.startedAt, m.Progress)
-	if j := b.job(m.Started); j != nil && p.keepCheckpoint(j, j.token, m.Checkpoint) {
+	if j := b.job(m.Started); j != nil && p.keepCheckpoint(j, p.runOf(b, j), m.Checkpoint) {
 		b.reported.noteLife(now, j, b.startedAt)
 	}
 	w.endStartedRecalls(b, max(m.Started, m.Confirmed))
@@ -82,7 +82,7 @@ func (p *Producer) takeExceptions(now time.Duration, b *binding, m *Control) {
 		if j != nil && x.Kind != Recalled {
 			run = p.describeRun(now, b, j)
 			p.noteOutcome(now, b, j, nil)
-			p.keepCheckpoint(j, j.token, x.Checkpoint)
+			p.keepCheckpoint(j, p.runOf(b, j), x.Checkpoint)
 			if took := b.ranFor(now, j); took > 0 {
 				p.lanes.of(j).measure(took)
 			}

@@ -53,7 +53,7 @@ func TestOnlyOneRunOfAJobIsTheFirstToStart(t *testing.T) {
 	w.submit(0, 0)
 	w.play(2 * time.Second)
 	j := w.p.Job("0")
-	start := func(token uint64) Start { return w.p.MarkStart(w.now, "0", w.p.lastingEpoch(), token) }
+	start := func(token uint64) Start { return w.p.MarkStart(w.now, "0", RunID{w.p.lastingEpoch(), token}) }
 	first, old := j.token, j.binding.reg.Endpoint
 	require.Equal(t, StartLost, start(first+1))
 	require.Equal(t, []Start{StartFirst, StartFirst}, []Start{start(first), start(first)})
@@ -64,7 +64,7 @@ func TestOnlyOneRunOfAJobIsTheFirstToStart(t *testing.T) {
 	w.play(3 * time.Second)
 	require.Equal(t, []Start{StartLost, StartAgain}, []Start{start(first), start(j.token)})
 
-	w.p.keepCheckpoint(j, j.token, "null")
+	w.p.keepCheckpoint(j, w.p.runOf(j.binding, j), "null")
 	require.Equal(t, StartFirst, start(j.token), "a run has given the job back")
 	w.p.Cancel(w.now, "0")
 	require.Equal(t, StartLost, start(j.token))

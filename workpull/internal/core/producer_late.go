@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -65,11 +66,7 @@ func (p *Producer) declineLate(now time.Duration, b *binding, j *Job, o *Outcome
 		return
 	}
 	run := p.describeRun(o.Ended, b, j)
-	if o.Session == p.session {
-		p.keepCheckpoint(j, o.Token, x.Checkpoint)
-	} else {
-		p.keepCheckpoint(j, 0, x.Checkpoint)
-	}
+	p.keepCheckpoint(j, cmp.Or(o.run, RunID{o.Epoch, o.Token}), x.Checkpoint)
 	switch x.Kind {
 	case Snoozed: // a move too, which then waits for a second
 		p.snooze(o.Ended, j, x.After)

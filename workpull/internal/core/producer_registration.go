@@ -130,7 +130,7 @@ func (p *Producer) endBinding(now time.Duration, b *binding, why Reason) {
 			continue
 		}
 		if why != ReasonIllegal {
-			e.remember(j)
+			e.remember(j, p.runOf(b, j))
 		}
 		p.requeueLost(now, b, j, why, alone)
 	}

@@ -21,20 +21,19 @@ const (
 	StartAgain
 )
 
-// MarkStart marks a job as started by the run that was dispatched with an epoch and a token. A checkpoint of null is no mark, so
+// MarkStart marks a job as started by a run. A checkpoint of null is no mark, so
 // a run can give back a job that it has not begun after all.
-func (p *Producer) MarkStart(now time.Duration, id string, epoch, token uint64) Start {
+func (p *Producer) MarkStart(now time.Duration, id string, run RunID) Start {
 	j := p.held.get(id)
-	if p.stopped || j == nil || j.state != jobDispatched || j.canceled {
+	if p.stopped || j == nil || j.state != jobDispatched || j.canceled || run != p.runOf(j.binding, j) {
 		return StartLost
 	}
-	if j.RunsAdopted() && !j.binding.adopted.is(epoch, token) || !j.RunsAdopted() && (epoch != p.lastingEpoch() || token != j.token) {
-		return StartLost
-	}
-	switch mark := fmt.Sprintf(`{"startedBy":"%d-%d"}`, epoch, token); j.Checkpoint() {
+	switch mark := fmt.Sprintf(`{"startedBy":"%d-%d"}`, run.Epoch, run.Token); j.Checkpoint() {
 	case mark:
 	case "", "null":
-		p.keepCheckpoint(j, j.token, mark)
+		if !p.keepCheckpoint(j, run, mark) { // a later run has given the job back
+			return StartLost
+		}
 		p.writeNext(now)
 	default:
 		return StartAgain

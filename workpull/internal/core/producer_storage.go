@@ -102,6 +102,9 @@ func (p *Producer) restoreProgress(now time.Duration, j *Job, k *Progress) (else
 	t := j.editRuns()
 	t.interruptions, t.deaths, t.failures = k.Interruptions, k.Deaths, keepLast(k.Failures)
 	t.paged, t.erased, t.handled, t.checkpoint = k.Paged, k.Erased, k.Failed, k.Checkpoint
+	if k.SavedBy.Epoch < p.lastingEpoch() { // otherwise it was saved in another queue, or one whose tokens begin again
+		t.savedBy = k.SavedBy
+	}
 	for _, f := range t.failures {
 		if !k.Dead {
 			t.podFailures = append(t.podFailures, podFailure{pod: podName(f.Worker), at: f.At})

@@ -59,12 +59,13 @@ type Progress struct {
 	Snoozed bool
 	// Canceled is set with Dropped if the job was canceled.
 	Canceled bool
-	// Checkpoint is what its handler has last saved, or "".
-	Checkpoint string
 	// Erased is set if its record keeps only its id and its end.
 	Erased bool
 	// Failed is set with Dropped if its handler has dealt with its failure.
 	Failed bool
+	// Checkpoint is what its handler has last saved, or "". SavedBy is that run.
+	Checkpoint string
+	SavedBy    RunID
 	// ReplacedBy is the id of the later job with its unique key for which it was canceled, or "".
 	ReplacedBy string
 	// Done is set if a worker completed a canceled job. It replaces Dropped, and keeps a

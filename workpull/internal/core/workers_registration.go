@@ -152,22 +152,23 @@ type endedBinding struct {
 // lostAttempt is an attempt that a binding held at its end.
 type lostAttempt struct {
 	sequence uint64
+	run      RunID
 	HeldAttempt
 }
 
 // remember records the job's latest attempt, so that a late outcome of it still counts. The worker may still be running
 // that attempt.
-func (e *endedBinding) remember(j *Job) {
+func (e *endedBinding) remember(j *Job, run RunID) {
 	t := j.editRuns()
 	t.openAttempts = keepLast(append(t.openAttempts, openAttempt{token: j.token, peer: e.binding.peer}))
-	e.attempts = append(e.attempts, lostAttempt{j.sequence, HeldAttempt{ID: j.ID, Token: j.token, Attempt: j.Attempt, Revision: j.Revision()}})
+	e.attempts = append(e.attempts, lostAttempt{j.sequence, run, HeldAttempt{ID: j.ID, Token: j.token, Attempt: j.Attempt, Revision: j.Revision()}})
 }
 
 // takeOutcomes returns the outcomes in a control message that came after the binding's end, and forgets their attempts.
 func (e *endedBinding) takeOutcomes(now time.Duration, m *Control) (outcomes []Outcome) {
 	kept := e.attempts[:0]
 	for _, h := range e.attempts {
-		o := Outcome{HeldAttempt: h.HeldAttempt, Session: m.Session, Result: resultOf(m.Results, h.sequence), Ended: now}
+		o := Outcome{HeldAttempt: h.HeldAttempt, Session: m.Session, Result: resultOf(m.Results, h.sequence), Ended: now, run: h.run}
 		if i := slices.IndexFunc(m.Exceptions, func(x Exception) bool { return x.Sequence == h.sequence }); i >= 0 {
 			o.Declined = &m.Exceptions[i]
 		} else if h.sequence > m.Confirmed {

@@ -24,7 +24,7 @@ var laneMutants = []mutant{
 	{"culprits", "a run that began in an outage makes its job guilty", " && m.convicts", ""},
 	{"restarts", "an outage restarts pods in a loop", "now < c.restarts.next || ", ""},
 	{"restarts", "a restart blames no job", "for i, each := range o.openers {", "for i, each := range o.openers[:0] {"},
-	{"checkpoints", "a late outcome replaces a later checkpoint", " || j.runs != nil && token < j.runs.savedBy", ""},
+	{"checkpoints", "a late outcome replaces a later checkpoint", " || j.runs != nil && by.before(j.runs.savedBy)", ""},
 	{"checkpoints", "a paused worker moves its jobs", "c.draining && !c.pausing ||", "c.draining ||"},
 	{"lanes", "a harmful lane does not rest", "wait := l.resting(now)", "var wait time.Duration"},
 	{"lanes", "a harmful lane runs many jobs", "if l.harmful() {\n\t\treturn 1", "if false {\n\t\treturn 1"},

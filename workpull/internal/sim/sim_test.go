@@ -88,7 +88,7 @@ func TestSeedsThatFoundFaults(t *testing.T) {
 
 // These need all of their options, such as lanes or a full queue.
 func TestSeedsWithAllOptionsThatFoundFaults(t *testing.T) {
-	for _, s := range []uint64{101556, 103943, 107196, 8457522} {
+	for _, s := range []uint64{100211, 101556, 103943, 107196, 8457522} {
 		if _, err := Run(OptionsFor(s)); err != nil {
 			t.Errorf("seed %d: %v", s, err)
 		}
