@@ -89,7 +89,7 @@ class ClientTest(unittest.TestCase):
 
     def test_the_package_has_its_version_and_its_extra(self) -> None:
         self.assertEqual(version("workpull"), "1.2.3rc1")
-        self.assertEqual(requires("workpull"), ['aiohttp>=3.8,<4; extra == "async"'])
+        self.assertEqual(requires("workpull"), ['aiohttp>=3.8,<4; extra == "async"', 'celery>=5.4,<6; extra == "celery"'])
 
     def test_only_the_async_client_needs_aiohttp(self) -> None:
         program = "import sys, workpull; print('workpull._async_client' in sys.modules); from workpull import *; AsyncClient('http://jobs')"

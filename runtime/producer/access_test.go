@@ -110,6 +110,9 @@ func (r *running) checkRoles(t *testing.T, caller, credential string) {
 			if strings.Contains(route, "{id}") || route == "GET /v1/periodic/{name}" || strings.Contains(route, "/lanes/") || strings.HasSuffix(route, "/run") { // it is unknown
 				served = []int{404, 410}
 			}
+			if strings.HasSuffix(route, "/start") { // no run holds the job
+				served = []int{409}
+			}
 			require.Contains(t, served, a.code, "%s of %s: %s", route, caller, a.body)
 			return
 		}

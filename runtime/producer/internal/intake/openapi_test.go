@@ -83,7 +83,7 @@ func inputsOf(to route) (names []string) {
 	if to.reads == batchInput {
 		names = append(names, "header Prefer")
 	}
-	for _, name := range []string{"id", waitParameter} {
+	for _, name := range []string{"id", waitParameter, "token", "unless"} {
 		if to.reads.readsParameter(name) {
 			names = append(names, "query "+name)
 		}
