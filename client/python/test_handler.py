@@ -117,7 +117,7 @@ async def leave_a_task(job):
     left = asyncio.create_task(asyncio.Event().wait())
 
 _handler_http.Connection.data_received, _handler_loan._TERM = note_reader, float(sys.argv[1])
-_serve._listen = lambda: socket.socket(fileno=int(sys.argv[2]))
+_serve.listen = lambda slots: socket.socket(fileno=int(sys.argv[2]))
 workpull.serve(workpull.by_kind({"reader": lambda job: reader, "echo": lambda job: job.body, "hang": hang, "leave": leave_a_task,
                                  "await": lambda job: asyncio.sleep(0.001, "awaited")}))
 """

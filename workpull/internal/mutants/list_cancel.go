@@ -6,7 +6,7 @@ var cancelMutants = []mutant{
 	{"canceling", "a confirmed job is canceled", "j.canceled || j.state >= jobEnding", "j.canceled || j.state >= jobEnding && j.state != jobConfirming"},
 	{"canceling", "a canceled job is requeued when its binding ends", "if j.canceled {\n\t\tp.drop(now,", "if j.canceled && b.draining {\n\t\tp.drop(now,"},
 	{"canceling", "a canceled job is requeued by a drain", "if j.canceled {\n\t\tp.drop(now,", "if j.canceled && !b.draining {\n\t\tp.drop(now,"},
-	{"canceling", "a canceled job is retried", "case j == nil:\n\t\tcase j.canceled:", "case j == nil:\n\t\tcase j.canceled && x.Kind == Recalled:"},
+	{"canceling", "a canceled job is retried", "case j.canceled || x.Drop == job.Canceled:", "case j.canceled && x.Kind == Recalled || x.Drop == job.Canceled:"},
 	{"canceling", "a canceled job is sent again", "true}\n\t\tcase j.canceled:", "true}\n\t\tcase false:"},
 	{"canceling", "a lost cancellation is not repeated", "w.repeatCancels(b, stale)", ""},
 	{"canceling", "a suspended worker is sent cancellations", "!b.reach.suspended {", "true {"},
