@@ -5,7 +5,8 @@ from __future__ import annotations
 import http.client
 import importlib
 import logging
-import multiprocessing
+import multiprocessing.connection
+import multiprocessing.resource_tracker
 import os
 import socket
 import subprocess
@@ -18,6 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import TypedDict
+from unittest import mock
 
 from workpull import Dead, RunningJob, _spawning, by_kind, testing
 from workpull._interruption import may_interrupt
@@ -199,6 +201,25 @@ class ForkTest(unittest.TestCase):
                 path.has_forked.set()
                 self.assertEqual(output.result(timeout=30), b"of the thread\n")
                 self.assertEqual(pool.apply_async(subprocess.check_output, [["echo", "of the pool"]]).get(30), b"of the pool\n")
+
+    def test_the_end_of_a_process_is_seen_beside_the_pool_that_another_thread_forks(self) -> None:
+        _spawning.install()
+        for method in "fork", "spawn":
+            with self.subTest(method):
+                self.start_beside_a_fork(multiprocessing.get_context(method).Process(target=int))
+
+    def start_beside_a_fork(self, process) -> None:
+        """A ProcessPoolExecutor learns of a process's end only from its sentinel, which is a pipe."""
+        multiprocessing.resource_tracker.ensure_running()
+        path, pipe = SlowPath(), os.pipe
+        with ThreadPoolExecutor() as threads, mock.patch("os.pipe", lambda: (pipe(), os.fspath(path))[0]):
+            started = threads.submit(process.start)
+            path.is_read.wait()
+            with multiprocessing.get_context("fork").Pool(1):
+                path.has_forked.set()
+                started.result()
+                self.assertTrue(multiprocessing.connection.wait([process.sentinel], timeout=30))
+        process.join()
 
 
 class Mail(TypedDict):

@@ -1,12 +1,13 @@
 """Keeps one thread from forking while another starts a program.
 
-A forked process inherits the pipes that subprocess.Popen has open at that moment. Popen reads them until every process has closed
-them, so one job would wait for as long as another job's pool of processes lives.
+A forked process inherits the pipes that subprocess.Popen and multiprocessing have open at that moment. Both read them until every
+process has closed them, so one job would wait for as long as another job's pool of processes lives.
 """
 
 from __future__ import annotations
 
 import _thread
+import multiprocessing
 import os
 import threading
 import time
@@ -17,11 +18,11 @@ _LOOK_AGAIN = 0.001  # seconds
 
 _new_lock = cast(Any, _thread).RLock  # gevent replaces threading.RLock, but not this class
 _gate = _new_lock()  # held during a fork
-_starting: dict[object, int] = {}  # the thread of each call of Popen that has not returned
+_starting: dict[object, int] = {}  # the thread of each start of a program that has not returned
 
 
 def start_program(original: Any, /, *args: Any, **kwargs: Any) -> None:
-    """Call the constructor of Popen. Any number of these calls can run at once."""
+    """Call a function that starts a program. Any number of these calls can run at once."""
     call = object()
     try:
         with _gate:
@@ -29,6 +30,14 @@ def start_program(original: Any, /, *args: Any, **kwargs: Any) -> None:
         original(*args, **kwargs)
     finally:
         _starting.pop(call, None)
+
+
+def start_process(original: Any, process: Any, /) -> None:
+    """Start a process of multiprocessing, which opens a pipe to learn of that process's end."""
+    if (getattr(process, "_start_method", None) or multiprocessing.get_start_method()) != "fork":
+        return start_program(original, process)
+    with _gate:
+        original(process)
 
 
 def fork(original: Any, /) -> Any:

@@ -71,6 +71,7 @@ def _family() -> Family | None:
 @functools.cache
 def install() -> None:
     _wrap(subprocess.Popen, "__init__", _forking.start_program)
+    _wrap(BaseProcess, "start", _forking.start_process)
     for name in "fork", "forkpty":
         _wrap(os, name, _forking.fork)
     _wrap(subprocess.Popen, "__init__", _popen)

@@ -352,8 +352,9 @@ class Beat(Case):
 
     def test_a_run_wakes_the_pool(self):
         eventually(self.entries)
-        before = len(notes("tick"))
+        eventually(lambda: client.status()["workers"])  # the entries are stored before the worker registers
         eventually(lambda: not client.status()["workers"])
+        before = len(notes("tick"))
         self.assertEqual(app.control.ping(), [{"workpull@127.0.0.1": {"ok": "pong"}}])
         self.assertEqual(app.control.inspect().active(), {"workpull@127.0.0.1": []})
         eventually(lambda: len(notes("tick")) > before)
