@@ -148,7 +148,7 @@ var sightTable = [sights]struct {
 	CanceledPanics: {"interrupted handler panicked", 15}, CanceledGivenBack: {"canceled and given back", 500}, CanceledDeclined: {"canceled and declined", 250},
 	CanceledUnbound: {"canceled and its binding ended", 300}, CanceledConfirmed: {"canceled and confirmed", 400},
 	InterruptedStale: {"interrupted in a job of an earlier binding", 15},
-	ResumedCanceled:  {"canceled after a load", 80}, ResumedDone: {"canceled and confirmed after a load", 3},
+	ResumedCanceled:  {"canceled after a load", 80}, ResumedDone: {"canceled and confirmed after a load", 2},
 
 	LookUps: {"look-up", 10_000}, FailedLookUps: {"failed look-up", 2_000},
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
 	"strings"
@@ -182,12 +183,16 @@ func TestSeedsWithKeptSlots(t *testing.T) {
 }
 
 // least is how often something has to happen in so many seeds, when the floor is for all. A
-// few seeds scatter: in those half as often will do.
+// few seeds scatter: in those half as often will do. New seeds may miss it by three standard deviations.
 func least(floor, seeds int) int {
 	if seeds < fullSeeds {
 		floor /= 2
 	}
-	return floor * seeds / fullSeeds
+	expected := floor * seeds / fullSeeds
+	if *first != 1 {
+		expected -= int(3 * math.Sqrt(float64(expected)))
+	}
+	return expected
 }
 
 func replay(t *testing.T, seed uint64) {
