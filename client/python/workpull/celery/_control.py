@@ -117,9 +117,8 @@ def _lane_of(status: Status, queue: str) -> str | None:
 
 
 def length(broker: Broker, queue: str) -> int:
-    """Return the waiting jobs of a queue's lane."""
-    lane = _lane_of(status := broker.client.status(), queue) or "default"
-    return sum(each["waiting"] for each in status["lanes"] if each["name"] == lane)
+    """Return the waiting jobs of a queue's lane. The counts of the status may lack a task that was just published."""
+    return broker.client.count(lane=_lane_of(broker.client.status(), queue) or "default")["waiting"]
 
 
 def purge(broker: Broker, queue: str) -> int:
