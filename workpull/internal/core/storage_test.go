@@ -83,3 +83,14 @@ func TestAJobIsConfirmedOnlyAfterTheFetchOfItsPayload(t *testing.T) {
 	w.endFetch()
 	require.Equal(t, "[] [] [a]", w.next(t))
 }
+
+// The queue may have removed such a job by the time of the save.
+func TestTheProgressOfAnEndedJobIsNotSaved(t *testing.T) {
+	var s storage
+	for _, state := range []jobState{jobDelayed, jobConfirming, jobFinished} {
+		s.pending.saves = append(s.pending.saves, &Job{state: state, unsaved: true})
+	}
+	if saved := s.takeSaves(); len(saved) != 1 || saved[0].state != jobDelayed {
+		t.Errorf("%d jobs are saved, wanted only the delayed one", len(saved))
+	}
+}

@@ -261,3 +261,23 @@ func TestTheDefaultIdentitiesOfOneSystemAreOnePod(t *testing.T) {
 		}
 	}
 }
+
+// The job is too short to count as one that began before the pod broke. It is only older than the pause.
+func TestAJobFromBeforeAPauseDoesNotEndIt(t *testing.T) {
+	w := newRig(t, stock, 1, 1)
+	w.handler = func(int, int) (time.Duration, bool) { return time.Second, false }
+	w.submit(0, 0)
+	w.play(100 * time.Millisecond)
+	o := w.p.workers.pods["0"]
+	o.failures, o.failed = 1, w.now
+	w.p.workers.pause(w.now, o)
+	w.play(2 * time.Second)
+	if w.want(1, 0); !o.paused() {
+		t.Fatal("the job has ended the pause")
+	}
+	w.submit(0, 1)
+	w.play(2 * firstPause)
+	if w.want(2, 0); o.pauses != 0 {
+		t.Error("a later job has not ended the streak")
+	}
+}
