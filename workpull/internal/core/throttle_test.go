@@ -291,3 +291,18 @@ func TestOneSickPodDoesNotUseUpALimit(t *testing.T) {
 		require.Greater(t, int(w.p.Totals().Confirmed), 30, c)
 	}
 }
+
+func TestIsolatedJobsKeepToTheRateLimit(t *testing.T) {
+	w := newThrottled(t, ProducerConfig{RateLimit: RateLimit{Jobs: 1, Interval: time.Minute}}, 3, 1, time.Second)
+	w.play(2 * time.Minute)
+	for n := range 3 {
+		w.p.storage.cursor++
+		j := &Job{ID: strconv.Itoa(n), StoreSequence: w.p.storage.cursor, Attempt: 1, payload: &resident{}, isolated: true}
+		w.p.held.add(j)
+		w.p.enqueue(w.now, j)
+	}
+	w.play(3 * time.Minute)
+	require.Len(t, w.times, 3)
+	require.GreaterOrEqual(t, w.times[1]-w.times[0], time.Minute)
+	require.GreaterOrEqual(t, w.times[2]-w.times[1], time.Minute)
+}
