@@ -6,6 +6,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/workpull/operator/job"
 )
 
 func TestAWorkerShortensOldReasonsAndKeepsTheirOutcomes(t *testing.T) {
@@ -25,4 +27,16 @@ func TestAWorkerShortensOldReasonsAndKeepsTheirOutcomes(t *testing.T) {
 		require.LessOrEqual(t, long, maxReasons+len(shared.Reason))
 		require.Len(t, o.list[0].Declined.Reason, 1001, "the latest is whole")
 	}
+}
+
+// The acknowledgements of these results have overtaken a large job, which the producer had sent before it got them.
+func TestAWorkerKeepsTheResultsThatItsLatestJobDoesNotCallStored(t *testing.T) {
+	c := &Consumer{outcomes: outcomes{most: minOutcomes}}
+	for sequence := range uint64(4) {
+		c.outcomes.note(outcome{Outcome: Outcome{Result: &Result{Result: job.Result{Body: make([]byte, maxRepeatable)}}}, sequence: sequence + 1})
+	}
+	c.noteStored(&Delivery{Sequence: 5, Unstored: 5})
+	require.Len(t, c.outcomes.results.places, 4)
+	c.noteStored(&Delivery{Sequence: 6, Unstored: 2})
+	require.LessOrEqual(t, len(c.outcomes.results.places), 2)
 }

@@ -48,6 +48,36 @@ func TestACulpritIsDeadAfterThreeCrashesAndItsLaneNeverRests(t *testing.T) {
 	}
 }
 
+func TestTheOnlyJobOfALaneDoesNotMakeItRest(t *testing.T) {
+	w := newLaneRig(t, stockRetries, 4, table.Lane{}, table.Lane{})
+	w.silent, w.handler = true, func(_, n int) (time.Duration, bool) { return 100 * time.Millisecond, n == 0 }
+	w.submitTo(0, 0, 1)
+	for n := 1; n < 20; n++ {
+		w.submitTo(1, n, 1)
+		w.play(time.Second)
+		require.False(t, w.p.lanes.of(w.p.Job("0")).harmful(), "after %d s", n)
+	}
+	require.Greater(t, w.p.Job("0").Attempt, uint32(2))
+}
+
+func TestAJobIsNoCulpritIfItsLastRunBeganInAnOutage(t *testing.T) {
+	w, down := newRig(t, stockRetries, 2, 1), true
+	w.silent, w.handler = true, func(_, n int) (time.Duration, bool) {
+		if n > 0 {
+			return time.Second, false
+		}
+		return 10 * time.Second, down
+	}
+	w.submit(0, 0)
+	for w.play(time.Second); w.p.Job("0").Attempt < MaxCrashes || w.state(0) != job.Running; {
+		w.play(time.Second)
+	}
+	down = false
+	w.submit(0, 1) // it succeeds before that run crashes
+	w.play(5 * time.Minute)
+	require.Equal(t, job.Confirmed, w.state(0))
+}
+
 func TestACulpritOfAFanOutIsDeadAlthoughNoFurtherJobComes(t *testing.T) {
 	w := newLaneRig(t, stockRetries, 20, table.Lane{})
 	w.silent, w.handler = true, func(_, n int) (time.Duration, bool) {
