@@ -127,6 +127,7 @@ func FuzzPeerAddress(f *testing.F) {
 		"goakt://fuzz@10.0.0.1:9000/w/" + controllerPrefix + "1", "goakt://other@10.0.0.1:9000/w/" + controllerPrefix + "1",
 		"goakt://fuzz@[fd00::1]:9000/w/" + controllerPrefix + "1", "goakt://fuzz@10.0.0.1:9000/" + controllerPrefix + "1",
 		"goakt://fuzz@10.0.0.1:0/w/" + controllerPrefix + "1", "goakt://fuzz@:9000//" + controllerPrefix + "1", "goakt://", "", "@/:",
+		"goakt://fuzz@[:9/w/" + controllerPrefix + "1", "goakt://fuzz@10.0.0.1:65536/w/" + controllerPrefix + "1",
 	} {
 		f.Add(s)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"syscall"
 	"time"
@@ -266,6 +267,8 @@ func (n *node) remotePeer(peer core.Peer) (*address.Address, error) {
 		return nil, fmt.Errorf("address %q: is not the address of a controller", peer)
 	case a.System() != n.system.Name():
 		return nil, fmt.Errorf("address %q: wanted the system %s", peer, n.system.Name())
+	case strings.ContainsAny(a.Host(), "[]") || a.Port() > math.MaxUint16:
+		return nil, fmt.Errorf("address %q: wanted a valid host and port", peer)
 	case a.Host() == "" || a.Port() < 1 || n.isHere(a.Host(), a.Port()):
 		// A local controller never sends through remoting: who says so lies.
 		return nil, fmt.Errorf("address %q: is not on another node", peer)
