@@ -74,5 +74,5 @@ var linkedMutants = []mutant{
 	{"periodic", "a run is made early after the clock was set back", "wallTimeOf(e.next) > now {", "false {"},
 	{"periodic", "a restart forgets the manifest", "bl.scheduled.addAll(jobs)\n\t}\n\tp.followManifest(now)", "bl.scheduled.addAll(jobs)\n\t}"},
 	{"periodic", "a run has no deadline", "c.Lifetime > 0", "false"},
-	{"periodic", "a skipped run excuses itself", "p.mayRun(elder) && now-", "now-"},
+	{"periodic", "a skipped run excuses itself", "elder.StoreSequence < j.StoreSequence && p.mayRun(elder) && now-", "now-"},
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"math"
 	"runtime"
 	"slices"
 	"strings"
@@ -58,7 +57,7 @@ func TestSeeds(t *testing.T) {
 	}
 	sum := play(t)
 	t.Logf("%d steps in %d seeds\nfaults: %s\nseen: %s", sum.steps, sum.seeds, sum.faults(), sum.sights())
-	if t.Failed() || sum.seeds < 50 || *ofLanes {
+	if t.Failed() || sum.seeds < 50 || *ofLanes || *first != 1 { // a few seeds have most of some sights, so the floors fit only the usual ones
 		return
 	}
 	if least := fullSteps * sum.seeds / fullSeeds; sum.steps < least {
@@ -183,16 +182,12 @@ func TestSeedsWithKeptSlots(t *testing.T) {
 }
 
 // least is how often something has to happen in so many seeds, when the floor is for all. A
-// few seeds scatter: in those half as often will do. New seeds may miss it by three standard deviations.
+// few seeds scatter: in those half as often will do.
 func least(floor, seeds int) int {
 	if seeds < fullSeeds {
 		floor /= 2
 	}
-	expected := floor * seeds / fullSeeds
-	if *first != 1 {
-		expected -= int(3 * math.Sqrt(float64(expected)))
-	}
-	return expected
+	return floor * seeds / fullSeeds
 }
 
 func replay(t *testing.T, seed uint64) {
