@@ -262,7 +262,7 @@ func TestTheDefaultIdentitiesOfOneSystemAreOnePod(t *testing.T) {
 	}
 }
 
-// The job is too short to count as one that began before the pod broke. It is only older than the pause.
+// The job is short, so only its dispatch before the pause keeps its success from counting.
 func TestAJobFromBeforeAPauseDoesNotEndIt(t *testing.T) {
 	w := newRig(t, stock, 1, 1)
 	w.handler = func(int, int) (time.Duration, bool) { return time.Second, false }
