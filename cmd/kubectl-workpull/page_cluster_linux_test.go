@@ -237,7 +237,7 @@ func TestPageFollowsAStandbyThatTakesOver(t *testing.T) {
 	c := startCluster(t)
 	c.putNode(forwardPorts)
 	c.put("v1", "ServiceAccount", "producer", "")
-	c.allow("producer", "kind: ServiceAccount, name: producer", "get, list, watch, create, update, patch", "pods, leases")
+	c.allow("producer", "kind: ServiceAccount, name: producer", "get, list, watch, create, update, patch", "pods, leases, namespaces")
 	c.put(workpullAPI, "Producer", "jobs", `spec: {replicas: 2, queue: {postgres: {urlSecretKeyRef: {name: db, key: url}}}}`)
 	page := c.ui()
 	page.await(http.MethodGet, "part/overview", "it has no active pod")
