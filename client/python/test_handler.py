@@ -204,11 +204,10 @@ class ForkTest(unittest.TestCase):
 
     def test_the_end_of_a_process_is_seen_beside_the_pool_that_another_thread_forks(self) -> None:
         _spawning.install()
-        for method in "fork", "spawn":
-            with self.subTest(method):
-                self.start_beside_a_fork(multiprocessing.get_context(method).Process(target=int))
+        self.start_beside_a_fork(multiprocessing.get_context("fork").Process(target=int))
+        self.start_beside_a_fork(multiprocessing.get_context("spawn").Process(target=int))
 
-    def start_beside_a_fork(self, process) -> None:
+    def start_beside_a_fork(self, process: multiprocessing.process.BaseProcess) -> None:
         """A ProcessPoolExecutor learns of a process's end only from its sentinel, which is a pipe."""
         multiprocessing.resource_tracker.ensure_running()
         path, pipe = SlowPath(), os.pipe
